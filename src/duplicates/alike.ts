@@ -53,7 +53,7 @@ function patternsFor(place: string): string[] {
 /** The first two, where each of the places leads to each other one, over places that are alike. A folder within another one goes with it. */
 function alikeIn(places: readonly string[], counts: Counts): readonly string[] {
   const alike = [...patternsOf(places)].flatMap(([pattern, some]) =>
-    some.size > 1 && (counts.get(pattern) ?? 0) >= TWINS ? [some] : [],
+    some.size > 1 && (counts.get(pattern) ?? 0) >= TWINS ? [new Set([...some, ...belowOthers(pattern, places)])] : [],
   );
   const reached = new Set([...(alike[0] ?? [])]);
   // a Set gives what is added while it is read
@@ -62,6 +62,12 @@ function alikeIn(places: readonly string[], counts: Counts): readonly string[] {
     for (const other of places) if (isWithin(other, place) || isWithin(place, other)) reached.add(other);
   }
   return reached.size === places.length ? [...reached] : [];
+}
+
+/** Where `sites/eu` and `sites/us` are clusters, `sites/asia/addons` is in a third. */
+function belowOthers(pattern: string, places: readonly string[]): string[] {
+  const depth = pattern.split('/').length;
+  return places.filter((place) => patternsFor(place.split('/').slice(0, depth).join('/')).includes(pattern));
 }
 
 function isWithin(folder: string, other: string): boolean {

@@ -2,7 +2,7 @@ import { dirname } from 'node:path/posix';
 import { alikeAmong, folderOf, TWINS } from './alike.ts';
 import { isJsonObject } from '../model/json.ts';
 import { applicationTargetOf, isOwnCluster, sameTarget, type ApplicationTarget } from './application.ts';
-import { ownersAmong } from './chain.ts';
+import { firstOwnerOf, ownersAmong, stepsAbove } from './chain.ts';
 import { labelOf } from './deployments.ts';
 import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
@@ -41,7 +41,7 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
       one.kind === 'Kustomization' && one.name !== 'flux-system' ? [`${one.owner?.label}\0${labelOf(one)}`] : [],
     ),
   );
-  const ownersOf = ownersAmong(manifests);
+  const ownerOf = ownersAmong(manifests);
   const alikeByName = alikeAmong(collisions.filter((one) => one.manifests.every(({ owner }) => !isManaged(owner))));
   const whyItself = (collision: Collision): string | undefined => {
     if (isArgoObject(collision) && /[A-Z_]/.test(collision.name) && collision.manifests.every(({ owner }) => !owner))
@@ -79,7 +79,10 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
       ? `Nothing here deploys ${left.file}. It may be in no cluster`
       : undefined;
   };
-  return (collision) => whyItself(collision) ?? whyOwners(collision, ownersOf(collision.manifests), alikeByName);
+  return (collision) =>
+    whyItself(collision) ??
+    whyOwners(collision, stepsAbove(collision.manifests, ownerOf), alikeByName) ??
+    oneForEachCluster(collision.manifests.map((one) => firstOwnerOf(one, ownerOf)));
 }
 
 /** What an owner makes is in a cluster only if the owner is. `steps` lead from the direct owners up to the first ones. */
@@ -97,6 +100,42 @@ function whyOwners(
     ...above.map(oneDefinedTwice),
     ...above.slice(1).slice(-1).map(rootsOfEnvironments),
   ].find((why) => why !== undefined);
+}
+
+/**
+ * Each manifest begins at an Application of its own that somebody applies by hand. These have one name, deploy to the cluster of their Argo CD, and
+ * lie where clusters or environments part. A cluster gets one of them.
+ */
+function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
+  const [first, second] = firsts;
+  if (!first || !second || new Set(firsts).size < firsts.length) return undefined;
+  const isLikeFirst = (one: Manifest): boolean =>
+    one.kind === 'Application' && one.name === first.name && !isManaged(one.owner) && !isElsewhere(one);
+  if (!firsts.every(isLikeFirst)) return undefined;
+  const isOwn = (sides: readonly (string | undefined)[]): boolean =>
+    !sides.includes(undefined) && new Set(sides).size === firsts.length;
+  const targets = firsts.flatMap((one) => targetOf(one) ?? []);
+  const isOnePlace = new Set(targets.map(({ destination }) => destination.namespace)).size === 1;
+  const isParted = isOwn(firsts.map((one) => memberIn(folderOf(one))));
+  if (!isParted && !(isOnePlace && isOwn(firsts.map(environmentOf)))) return undefined;
+  const [one, other] = [first, second].map((each) => (first.file === second.file ? folderOf(each) : each.file));
+  return `${one} and ${other} each begin with an Application ${first.name} that nobody here deploys. A cluster may get only one of them`;
+}
+
+/** `clusters/eu` of `clusters/eu/argocd`. */
+function memberIn(folder: string): string | undefined {
+  const names = folder.split('/');
+  const at = names.findLastIndex((name, index) => index < names.length - 1 && PARENTS.test(name));
+  return at < 0 ? undefined : names.slice(0, at + 2).join('/');
+}
+
+/** The environment that both the path of an Application's file and its source name. */
+function environmentOf(one: Manifest): string | undefined {
+  const wordsOf = (path: string): string[] => path.split(/[^a-z\d]+/).filter((word) => ENVIRONMENT.test(word));
+  const read = new Set(
+    targetOf(one)?.sources.flatMap(({ path, targetRevision }) => wordsOf(`${path}/${targetRevision}`)),
+  );
+  return wordsOf(one.file).findLast((word) => read.has(word));
 }
 
 /** A cluster has one of the definitions. That there are two is a finding of its own. */

@@ -87,21 +87,35 @@ function ofApplication(one: Manifest): Deployment[] {
     const path = textOf(source['path']);
     if (path === undefined || source['chart'] !== undefined) return [];
     const [kustomize, directory] = [mapOf(source['kustomize']), mapOf(source['directory'])];
-    return [
-      {
-        owner,
-        // Argo CD fills in nothing here: Terraform or a shell does, before it is applied
-        path: path.replaceAll(/\$\{([^}]*)\}/g, '<$1>'),
-        repository: repositoryOf(textOf(source['repoURL']) ?? ''),
-        naming: namingOf(kustomize, 'namespace'),
-        components: textsOf(kustomize['components']),
-        fields: { ...kustomize, images: textsOf(kustomize['images']).map(imageIn) },
-        namespace: destination.namespace || undefined,
-        recurses: isTrue(directory['recurse']),
-        reads: chosen(textOf(directory['include']) ?? '', textOf(directory['exclude']) ?? ''),
-      },
-    ];
+    const plain: Deployment = {
+      owner,
+      // Argo CD fills in nothing here: Terraform or a shell does, before it is applied
+      path: path.replaceAll(/\$\{([^}]*)\}/g, '<$1>'),
+      repository: repositoryOf(textOf(source['repoURL']) ?? ''),
+      naming: {},
+      components: [],
+      fields: {},
+      namespace: destination.namespace || undefined,
+      recurses: isTrue(directory['recurse']),
+      reads: chosen(textOf(directory['include']) ?? '', textOf(directory['exclude']) ?? ''),
+    };
+    return [withKustomize(plain, kustomize)];
   });
+}
+
+/** With the settings of `source.kustomize`. Each one that is given replaces the one before. */
+export function withKustomize(deployment: Deployment, kustomize: JsonObject): Deployment {
+  const { components, images } = kustomize;
+  return {
+    ...deployment,
+    naming: { ...deployment.naming, ...namingOf(kustomize, 'namespace') },
+    components: components === undefined ? deployment.components : textsOf(components),
+    fields: {
+      ...deployment.fields,
+      ...kustomize,
+      ...(images !== undefined && { images: textsOf(images).map(imageIn) }),
+    },
+  };
 }
 
 function clusterOf({ cluster, owner }: Manifest): { readonly cluster?: string } {
@@ -200,7 +214,7 @@ function imageIn(text: string): JsonObject {
 
 /** `Application shop` is `Application argocd/shop` as soon as the input tells its namespace. */
 export function isSameLabel(one: string, other: string): boolean {
-  const [[kind, name = ''], [otherKind, otherName = '']] = [one.split(' '), other.split(' ')];
+  const [[kind, name = ''], [otherKind, otherName = '']] = [one.split(/ (.*)/), other.split(/ (.*)/)];
   return kind === otherKind && (name === otherName || name.endsWith(`/${otherName}`) || otherName.endsWith(`/${name}`));
 }
 

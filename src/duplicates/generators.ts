@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
-import { isTrue, textOf } from './spelled.ts';
+import { isTrue, mapsAt, textOf } from './spelled.ts';
 
 /** What one Application of an ApplicationSet is made with. */
 export type Parameters = JsonObject;
@@ -40,12 +40,19 @@ export function generatedBy(generator: Json, searched: Searched): Generated {
   }
   const selector = generator['selector'];
   if (selector === undefined) return known;
-  const wanted = isJsonObject(selector) ? selector['matchLabels'] : undefined;
-  if (!isJsonObject(wanted) || Object.keys(selector as JsonObject).length > 1)
-    return { parameters: [{}], notSeen: ['selector'] };
-  const fits = (one: Parameters): boolean =>
-    Object.entries(wanted).every(([key, value]) => valueAt(one, key) === textOf(value));
-  return { ...known, parameters: known.parameters.filter(fits) };
+  return { ...known, parameters: known.parameters.filter((one) => isSelected(one, selector)) };
+}
+
+/** A label selector over the parameters (argo-cd docs, "Post Selector all generators"). */
+function isSelected(parameters: Parameters, selector: Json): boolean {
+  const labels = isJsonObject(selector) && isJsonObject(selector['matchLabels']) ? selector['matchLabels'] : {};
+  const equal = Object.entries(labels).map(([key, value]): JsonObject => ({ key, operator: 'In', values: [value] }));
+  return [...equal, ...mapsAt(selector, 'matchExpressions')].every(({ key, operator, values }) => {
+    const value = valueAt(parameters, textOf(key) ?? '');
+    const isIn = value !== undefined && Array.isArray(values) && values.some((one) => textOf(one) === value);
+    if (operator === 'In' || operator === 'NotIn') return isIn === (operator === 'In');
+    return (value !== undefined) === (operator === 'Exists');
+  });
 }
 
 /** `values` of a generator are the same for each member of its list, whatever that has. */

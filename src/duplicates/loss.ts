@@ -51,7 +51,7 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
           'or',
         )} applied it last, it ${verb} ${object}`;
   return {
-    text: `${all} hold it. ${last} when it is deleted itself or no longer has the manifest, though the others still need it.`,
+    text: `${all} hold it. ${last}. That happens when this owner is deleted, or no longer has the manifest. The others still need it.`,
     isGrave: prunes.length > 0 && takes !== undefined,
     ...(prunes.length > 0 && { isShared: true }),
   };

@@ -61,6 +61,8 @@ export interface Manifest extends TextSource {
   readonly installs?: JsonObject;
   /** Input of kustomize that it does not put out: `config.kubernetes.io/local-config`. */
   readonly isLocal?: true;
+  /** Its file tells Argo CD to pass it by, where that reads a plain folder. */
+  readonly isSkipped?: true;
   /** What puts it into the cluster; undefined where a person applies the file. */
   readonly owner?: Owner;
   /** The name in the file, where the cluster gets another one. */

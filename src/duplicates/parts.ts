@@ -10,6 +10,7 @@ import type { Manifest, Owner, Patch } from './manifest.ts';
 import { NO_NAMING } from './naming.ts';
 import { isSet, madeBy } from './sets.ts';
 import { settingsOf } from './settings.ts';
+import { overridden, type SourceOverrides } from './source-overrides.ts';
 
 /** What there is in one root, as it is written. */
 export interface Written {
@@ -24,6 +25,7 @@ export interface Written {
   readonly followed: ReadonlySet<string>;
   /** What generators of ApplicationSets read. */
   readonly parameterFiles: readonly ParameterFile[];
+  readonly overrides: SourceOverrides;
   /** Reads patches that Applications and Kustomizations of Flux hold. Given from outside, since it needs a library. */
   readonly patchesOf: (text: string, source: PatchSource) => readonly Patch[];
   /** The repository of the input, as far as that is known. */
@@ -53,6 +55,7 @@ export function partsOf({
   given,
   followed,
   parameterFiles,
+  overrides,
   patchesOf,
 }: Written): Parts {
   const byFolder = new Map(kustomizations.map((one) => [one.folder, one]));
@@ -99,8 +102,9 @@ export function partsOf({
     objectsOf,
     appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
     builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder) : undefined),
-    build: (deployment, folder) => {
+    build: (asWritten, folder) => {
       const own = byFolder.get(folder);
+      const deployment = own ? overridden(asWritten, folder, overrides) : asWritten;
       const components = componentsOf(deployment, folder);
       const settings = settingsOf(deployment.fields);
       const patches = patchSourcesOf(deployment.fields, (path) => join(folder, path)).flatMap((source) =>

@@ -95,7 +95,8 @@ export function place(all: Written): Placement {
         const known = built.get(owner.label) ?? [];
         built.set(owner.label, [...known, { by: one.file, folder, components: componentsOf(deployment, folder) }]);
         const builds = owner.tool === 'flux' || parts.isKustomization(folder);
-        queue.push({ objects: parts.build(deployment, folder), owner: { ...owner, builds }, deployment });
+        const objects = parts.build(deployment, folder).filter(({ isSkipped }) => builds || !isSkipped);
+        queue.push({ objects, owner: { ...owner, builds }, deployment });
       }
     }
   };

@@ -1,6 +1,12 @@
 import { dirname } from 'node:path/posix';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
-import { applicationTargetOf, sameDestination, samePaths, type ApplicationTarget } from './application.ts';
+import {
+  applicationTargetOf,
+  destinationText,
+  sameDestination,
+  samePaths,
+  type ApplicationTarget,
+} from './application.ts';
 import { isPutAway } from './apart.ts';
 import { fluxCascades } from './deployments.ts';
 import { hasPlainName, isArgoObject } from './identity.ts';
@@ -146,7 +152,9 @@ export interface Redirection {
 }
 
 export function redirectionOf(before: ApplicationTarget, after: ApplicationTarget): Redirection | undefined {
-  const destination = !sameDestination(before, after);
+  // what a template computes may be the same as before
+  const isKnown = [before, after].every((one) => !destinationText(one).includes('{{'));
+  const destination = isKnown && !sameDestination(before, after);
   const path = !samePaths(before, after);
   return destination || path ? { destination, path } : undefined;
 }

@@ -62,6 +62,17 @@ export function uninstalled(kept: readonly Move[]): Pruned[] {
   });
 }
 
+/** Applications whose chart gets another release name. Most charts name their objects after it, claims too. */
+export function renamedReleases(kept: readonly Move[]): string[] {
+  const applications = kept.filter(({ after }) => after.kind === 'Application');
+  const namesOf = (one: Manifest): string[] =>
+    sourcesIn(one).map((source) => textOf(mapOf(source['helm'])['releaseName']) ?? one.name);
+  const renamed = [...Map.groupBy(applications, ({ after }) => after)].filter(([after, moves]) =>
+    moves.every(({ before }) => namesOf(before).some((name) => !namesOf(after).includes(name))),
+  );
+  return [...new Set(renamed.map(([after]) => labelOf(after)))];
+}
+
 /** One line for all charts that come from elsewhere. */
 export function chartsNotSeen(manifests: readonly Manifest[]): NotRead[] {
   const remote = manifests.flatMap((one) =>

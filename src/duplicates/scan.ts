@@ -19,6 +19,9 @@ export interface Scanned {
   readonly unrendered?: Unrendered;
 }
 
+/** argo-cd docs, "Directory", "Skipping File Rendering". */
+const SKIP = '+argocd:skip-file-rendering';
+
 const NOTHING = { manifests: [], objects: 0, unreadable: [], ignored: [], notSeen: [], scopes: [] };
 
 export function scanText(text: string, source: TextSource, role: Role): Scanned {
@@ -33,7 +36,8 @@ export function scanText(text: string, source: TextSource, role: Role): Scanned 
   const isValue = (one: Unreadable): boolean => isTools || (one.reason === LONE && source.file.endsWith('.json'));
   const first = problems.find((one) => !isValue(one));
   const isUnrendered = first !== undefined && isTemplate(text, first.line);
-  const manifests = objects.flatMap((object) => manifestOf(object, source, unrendered) ?? []);
+  const found = objects.flatMap((object) => manifestOf(object, source, unrendered) ?? []);
+  const manifests = text.includes(SKIP) ? found.map((one): Manifest => ({ ...one, isSkipped: true })) : found;
   return {
     manifests,
     // copies count once it is known that something deploys them

@@ -19,7 +19,7 @@ import {
   type Pruned,
   type Redirection,
 } from '../duplicates/prune.ts';
-import { releasesIn, uninstalled } from '../duplicates/releases.ts';
+import { releasesIn, renamedReleases, uninstalled } from '../duplicates/releases.ts';
 import { revisedAmong } from '../duplicates/revisions.ts';
 import { isManaged } from '../duplicates/rivals.ts';
 import { isSet } from '../duplicates/sets.ts';
@@ -48,6 +48,8 @@ export interface ManifestChanges {
   readonly stuck: readonly string[];
   /** What reads another branch, tag or commit than before. What that deletes is not judged. */
   readonly revised: readonly string[];
+  /** Applications whose chart gets another release name. What that deletes is not judged either. */
+  readonly renamedReleases: readonly string[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -96,6 +98,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     applications: applications.map((one) => ({ ...one, isStuck: stuck.has(labelOf(one.after)) })),
     stuck: [...stuck],
     revised: revisedAmong(found.kept),
+    renamedReleases: renamedReleases(found.kept),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
       before,

@@ -20,6 +20,8 @@ import {
   type NotRead,
 } from '../ports/manifest-files.ts';
 import { deployedFolders } from './deployed-folders.ts';
+import { overrideIn } from '../duplicates/source-overrides.ts';
+import type { JsonObject } from '../model/json.ts';
 import { parameterFilesOf } from './parameter-files.ts';
 import { readKustomizations } from './read-kustomizations.ts';
 
@@ -100,7 +102,15 @@ async function scanRoot(
   into.ignored.push(...listing.ignored);
   const given = paths.map(shownPath);
   const before = { objects: into.objects, unreadable: into.unreadable.length };
-  const read: Read = { root, paths, manifests: [], kustomizations: new Map(), files: new Set(), parameterFiles: [] };
+  const read: Read = {
+    root,
+    paths,
+    manifests: [],
+    kustomizations: new Map(),
+    files: new Set(),
+    parameterFiles: [],
+    overrides: new Map(),
+  };
   await readFiles(listing, from, read, into);
   const isToolFile = toolFilesAmong(given, read.kustomizations.values(), read.manifests);
   const problems = into.unreadable.splice(before.unreadable);
@@ -160,6 +170,7 @@ interface Read {
   /** As they are shown. */
   readonly files: Set<string>;
   readonly parameterFiles: ParameterFile[];
+  readonly overrides: Map<string, JsonObject>;
 }
 
 async function readFiles(listing: ManifestListing, from: ManifestFiles, read: Read, into: Gathered): Promise<void> {
@@ -202,9 +213,11 @@ function scanFile(
   file: string,
   text: string,
   roleOf: (file: string, text: string) => Role,
-  { root, paths, manifests }: Read,
+  { root, paths, manifests, overrides }: Read,
   into: Gathered,
 ): void {
+  const override = overrideIn(file, text);
+  if (override) overrides.set(file, override);
   const scanned = scanText(text, { file, root }, roleOf(file, text));
   // not `push(...all)`: one file may hold more objects than a call takes arguments
   for (const manifest of scanned.manifests) manifests.push(manifest);

@@ -28,7 +28,7 @@ export function changesJson(changes: Changes): unknown {
       takes: takes ?? null,
     })),
     notFound: changes.stuck,
-    notJudged: changes.revised,
+    notJudged: [...new Set([...changes.revised, ...changes.renamedReleases])],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
       ...placed(manifest),
       because,
@@ -48,8 +48,8 @@ const MOST_OWNERS = 4;
 
 /** `isWhole`: everything in the input could be read and followed. */
 export function changesLines(changes: Changes, isWhole: boolean, width: number, paint: Paint): string[] {
-  const { since, moved, applications, pruned, stuck, handedOver, revised } = changes;
-  if ([moved, applications, pruned, stuck, handedOver, revised].every((list) => list.length === 0))
+  const { since, moved, applications, pruned, stuck, handedOver, revised, renamedReleases } = changes;
+  if ([moved, applications, pruned, stuck, handedOver, revised, renamedReleases].every((list) => list.length === 0))
     return [
       ...wrapped(
         isWhole
@@ -72,6 +72,7 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
     ...more(moved.length - MOST, 'changes of identity'),
     ...(stuck.length === 0 ? [] : wrapped(stuckText(stuck), width, '', '  ')),
     ...(revised.length === 0 ? [] : wrapped(revisedText(revised), width, '', '  ')),
+    ...(renamedReleases.length === 0 ? [] : wrapped(renamedText(renamedReleases), width, '', '  ')),
     ...(pruned.length === 0
       ? []
       : [`Argo CD or Flux, with prune, would delete ${deleted.length} of what was there at ${since}:`]),
@@ -87,6 +88,10 @@ function stuckText(owners: readonly string[]): string {
 
 function revisedText(readers: readonly string[]): string {
   return `NOT JUDGED: another branch, tag or commit is read by ${listed(readers)}. To see what that deletes, run in its repository: drctl duplicates . --changed-since OLD..NEW`;
+}
+
+function renamedText(applications: readonly string[]): string {
+  return `NOT JUDGED: ${listed(applications)}: the Helm release gets another name. Most charts name their objects after it. Then Argo CD makes new ones, with empty claims, and can prune the old ones.`;
 }
 
 function applicationLines(one: RedirectedApplication, since: string, width: number, paint: Paint): string[] {

@@ -6,6 +6,7 @@ import { listed } from '../../duplicates/listed.ts';
 import { RELEASE } from '../../duplicates/prune.ts';
 import { renderCommands, renderTogether } from '../../duplicates/roles.ts';
 import type { DuplicatesReport, Finding } from '../../operations/duplicates.ts';
+import { NOTHING } from '../../operations/scan-manifests.ts';
 import type { NotRead } from '../../ports/manifest-files.ts';
 import { nearestWord } from '../../model/nearest.ts';
 import { gatheredByOwners, type Gathered } from './duplicates-alike.ts';
@@ -164,6 +165,9 @@ function notReadLines(unreadable: DuplicatesReport['unreadable'], width: number)
       .slice(0, MOST_LINES)
       .flatMap((one) => placeLines(one, [one.reason], width, `${one.passes ? 'OLD ' : ''}UNREADABLE `)),
     ...more(unreadable.length - MOST_LINES, 'unreadable', ''),
+    ...(unreadable.some(({ passes, reason }) => !passes && reason !== NOTHING)
+      ? ['  → leave out what is no manifest: --exclude PATTERN']
+      : []),
     '',
   ];
 }
