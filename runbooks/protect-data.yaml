@@ -42,7 +42,7 @@ phases:
         timeout: 5m
         with: { all: true, argocdNamespace: '${{ params.argocdNamespace }}' }
   - id: flux
-    title: Stop Flux
+    title: Stop Flux, if it is installed
     needs: []
     objective: 2m
     steps:

@@ -52,3 +52,8 @@ export { secretIn } from './secret-words.ts';
 export { runCommand } from './shell-command.ts';
 export { scaleObject } from './kube-scale.ts';
 export { tagResource } from './ec2-tag.ts';
+
+/** Whether `drctl undo` can reverse a Change of this sort. It does so only while the cluster still shows what was written. */
+export function hasWayBack(change: Change, kinds: ReadonlyMap<string, ChangeKind> = KINDS): boolean {
+  return kinds.get(change.kind)?.reverse?.(change, { uid: 'not known yet' }) !== undefined;
+}

@@ -5,7 +5,7 @@ import { consentOf, requireBecause } from './session-flags.ts';
 /** On the target that the run was on: there is no other to choose. */
 export async function undoCommand(
   run: string,
-  step: string,
+  step: string | undefined,
   flags: CommonFlags & { readonly 'take-over': boolean },
 ): Promise<void> {
   const because = flags['take-over'] ? requireBecause('--take-over', flags.because) : flags.because;

@@ -6,7 +6,9 @@ export class Undo extends BaseCommand {
   static override summary = 'Undo what a step of a run did, as far as the cluster still shows it';
   static override args = {
     run: Args.string({ required: true, description: 'the run, finished or not' }),
-    step: Args.string({ required: true, description: 'the step; under forEach, all of its keys or one: STEP[KEY]' }),
+    step: Args.string({
+      description: 'its id or title; STEP[KEY] for one key of a forEach. Without it: what can be undone',
+    }),
   };
   static override flags = {
     ...COMMON_FLAGS,

@@ -1,4 +1,5 @@
 import { counted } from './counted.ts';
+import { currentAnswer } from './old-names.ts';
 import type { Answer, Question } from './question.ts';
 
 /** The answer as it is journaled, or why what was said is none. */
@@ -26,7 +27,8 @@ export function judge(question: Question, given: Answer): Judged {
   if (question.kind === 'type-target' && !isConsent) return judgeName(question, said, answer);
   if (question.kind === 'checklist' && !isConsent) return judgeTicks(question, said, answer);
   const word = said.length === 1 ? (said[0] ?? '').toLowerCase() : '';
-  const choice = question.choices.find(({ value }) => value.toLowerCase() === (SHORT[word] ?? word));
+  const meant = [SHORT[word] ?? word, currentAnswer(word)];
+  const [choice] = meant.flatMap((one) => question.choices.filter(({ value }) => value.toLowerCase() === one));
   if (!choice) return { problem: `"${said.join(', ')}" is not among the answers: ${answersOf(question)}` };
   if (choice.reason && (given.because ?? '').trim().length < 3)
     return { problem: `"${choice.value}" wants a reason, in a few words` };

@@ -13,6 +13,7 @@ const OLD = {
   actions: { 'argocd/thaw': 'argocd/unfreeze', 'ebs/hold': 'ebs/mark' },
   /** Of EC2 volumes: a run that an earlier version began may have left it. */
   tags: { 'drctl/hold': 'drctl/do-not-delete' },
+  answers: { establish: 'again' },
   /** Settings of actions, each with its value. */
   settings: { hasty: ['newClaims', { swap: 'replace' }] },
 } as const satisfies Record<string, Readonly<Record<string, unknown>>>;
@@ -35,6 +36,10 @@ export function currentWords(words: readonly string[], variables: NodeJS.Process
 
 export function currentRunbook(name: string): string {
   return current(OLD.runbooks, name);
+}
+
+export function currentAnswer(word: string): string {
+  return current(OLD.answers, word);
 }
 
 export function currentTag(name: string): string {

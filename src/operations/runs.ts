@@ -1,4 +1,5 @@
-import { isOver } from '../model/outcome.ts';
+import { shortRun } from '../model/short-run.ts';
+import { isOver, outcomeText } from '../model/outcome.ts';
 import { DrctlError, isDrctlError } from '../model/errors.ts';
 import type { Outcome } from '../model/journal.ts';
 import { foldRun, type RunState } from '../journal/fold.ts';
@@ -73,8 +74,7 @@ export async function findRunToRead(
   tools: Pick<Toolbox, 'store'>,
 ): Promise<string> {
   if (name !== undefined) return findRun(name, target, tools);
-  const runs = (await listRuns(tools)).filter((one) => target === undefined || one.target === target);
-  const last = runs.toSorted((one, other) => one.startedAt.localeCompare(other.startedAt)).at(-1);
+  const last = (await runsOn(target, tools)).at(-1);
   return last ? last.run : findRun(name, target, tools);
 }
 
@@ -95,17 +95,29 @@ export async function findRun(
     });
   }
   // a run that is being undone has ended, and keeps its cluster all the same
-  const open = (await listRuns(tools)).filter(
-    (one) => (!isOver(one) || one.undoing !== undefined) && (target === undefined || one.target === target),
-  );
+  const runs = await runsOn(target, tools);
+  const open = runs.filter((one) => !isOver(one) || one.undoing !== undefined);
   const only = open[0];
   if (open.length === 1 && only) return only.run;
-  if (open.length === 0)
-    throw new DrctlError('NoRun', 'user', `no run is unfinished in ${store.where}`, { nextSteps: ['drctl runs'] });
+  if (open.length === 0) throw noneUnfinished(store.where, runs.at(-1));
   throw new DrctlError(
     'WhichRun',
     'user',
     `${open.length} runs are unfinished: ${open.map((one) => one.run).join(', ')}`,
     { nextSteps: ['name one of them'] },
   );
+}
+
+/** The oldest first. */
+async function runsOn(target: string | undefined, tools: Pick<Toolbox, 'store'>): Promise<RunSummary[]> {
+  const runs = (await listRuns(tools)).filter((one) => target === undefined || one.target === target);
+  return runs.toSorted((one, other) => one.startedAt.localeCompare(other.startedAt));
+}
+
+function noneUnfinished(where: string, last: RunSummary | undefined): DrctlError {
+  const name = last && shortRun(last.run);
+  const ended = last ? `. The last one, ${name}, has ended: ${outcomeText(last)}` : '';
+  return new DrctlError('NoRun', 'user', `no run is unfinished in ${where}${ended}`, {
+    nextSteps: [...(last ? [`drctl status ${name}`] : []), 'drctl runs'],
+  });
 }

@@ -13,7 +13,7 @@ import { toldOf } from '../model/told.ts';
 
 export interface UndoCommand {
   readonly run: string;
-  readonly step: string;
+  readonly step: string | undefined;
   readonly consent: Consent;
   readonly takeOver: boolean;
   readonly because?: string;

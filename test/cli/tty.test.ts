@@ -235,14 +235,14 @@ describe('a question at a terminal', () => {
     const next = terminal.ask({
       text: 'The freeze no longer holds',
       kind: 'hold',
-      choices: [{ value: 'establish', label: 'again' }],
+      choices: [{ value: 'again', label: 'again' }],
     });
     expect(await reply).toEqual({ none: 'withdrawn' });
     await terminal.shows('Press Enter to see the urgent question:');
-    await terminal.type('establish\r');
-    await terminal.shows('Type establish');
-    await terminal.type('establish\r');
-    expect(await terminal.within(next)).toMatchObject({ answer: { value: 'establish' } });
+    await terminal.type('again\r');
+    await terminal.shows('Type again');
+    await terminal.type('again\r');
+    expect(await terminal.within(next)).toMatchObject({ answer: { value: 'again' } });
   });
 
   it('that was answered elsewhere says so', async () => {

@@ -21,13 +21,13 @@ describe('a hold', () => {
   it('whose condition was false is none, also after a resume: nobody is asked to establish what was never wanted', async () => {
     const bench = new Bench(runbookOf({ p: { freeze: { ...freeze, when: 'false' }, a: {}, b: gated, unfreeze } }));
     await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
-    expect(await bench.resume({ script: answers({ hold: 'establish' }) })).toMatchObject({ exit: 'done' });
+    expect(await bench.resume({ script: answers({ hold: 'again' }) })).toMatchObject({ exit: 'done' });
     expect(bench.host.questions).toEqual(['b:confirm']);
   });
 
   it('broken before a batch stops the writer and asks; established again, the run goes on', async () => {
     const bench = held();
-    const yes = answers({ hold: 'establish' });
+    const yes = answers({ hold: 'again' });
     const result = await bench.run({
       script: (question) => {
         if (question.step === 'b') bench.world.set('freeze', { first: 'molten' });
@@ -50,7 +50,7 @@ describe('a hold', () => {
     let left = 0;
     const result = await bench.run({
       script: async (question) => {
-        if (question.kind === 'hold') return 'establish';
+        if (question.kind === 'hold') return 'again';
         if (question.step !== 'b') return 'yes';
         left += 1;
         if (left > 1) return 'yes';
@@ -133,7 +133,7 @@ describe('a hold', () => {
         atBreak = writes;
         await bench.clock.sleep(60_000);
         expect(writes).toBe(atBreak);
-        return 'establish';
+        return 'again';
       },
     });
     expect(result).toMatchObject({ exit: 'done' });

@@ -76,10 +76,13 @@ describe('undo', () => {
     expect(bench.host.questions).toEqual([]);
   });
 
-  it('of a step that was never begun names those that were', async () => {
+  it('of a step that was never begun gives a command for each that has a way back', async () => {
     const bench = two();
     await bench.run();
-    await expect(undo(bench, 'q')).rejects.toMatchObject({ code: 'UnknownStep', nextSteps: ['it has reached: a, z'] });
+    await expect(undo(bench, 'q')).rejects.toMatchObject({
+      code: 'UnknownStep',
+      nextSteps: [expect.stringMatching(/^drctl undo \S+ z # /), expect.stringMatching(/^drctl undo \S+ a # /)],
+    });
   });
 
   it('in an unfinished run makes the step one that asks when the run is resumed', async () => {

@@ -305,7 +305,7 @@ export function isCascading(finalizer: string): boolean {
 function parentsOf({ object, name }: Named, all: readonly Named[]): string[] {
   const { metadata } = object;
   const names = new Set(all.map((one) => one.name));
-  // Helm writes the same label: it does not count for an Application that has listed its objects, and no Application among them
+  // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
   const label = metadata.labels?.['app.kubernetes.io/instance']?.replace('_', '/');
   const listed = all.filter((one) => one.name === label).flatMap((one) => listAt(one.object, 'status', 'resources'));
   const mayBeParent = listed.length === 0 || listed.some((one) => textAt(one, 'kind') === 'Application');

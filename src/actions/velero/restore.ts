@@ -221,7 +221,7 @@ function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | u
   if (!backup || !(gap > 0)) return undefined;
   const [first = `namespace ${given.namespace}`, ...others] = expectedClaims(given);
   const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
-  return `What was written to ${what} in the last ${formatDuration(gap)} before the incident start is not in backup ${backup.name}`;
+  return `The last ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backup is ${backup.name}`;
 }
 
 function planned(given: Input, seen: Seen, situation: Situation): Planned {

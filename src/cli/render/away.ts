@@ -49,8 +49,10 @@ function changesIn({ steps }: RunState): number {
 function driverTexts(lines: readonly JournalLine[], now: number): string[] {
   const drivers: { who: string; last: string }[] = [];
   for (const { event, at } of lines) {
-    if (event.type === 'run.opened' || event.type === 'run.taken')
-      drivers.push({ who: `${event.driver.account} on ${event.driver.host}`, last: at });
+    if (event.type === 'run.opened' || event.type === 'run.taken') {
+      const who = `${event.driver.account} on ${event.driver.host}`;
+      if (drivers.at(-1)?.who !== who) drivers.push({ who, last: at });
+    }
     const current = drivers.at(-1);
     if (current) current.last = at;
   }

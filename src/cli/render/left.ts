@@ -23,7 +23,7 @@ export function leftText(run: string, state: RunState, look: Look): string {
     '',
     ...section('KEPT SAFE', keptText(kept), width),
     ...section('LOST', lostIn(state), width),
-    'The whole report, with timeline and decisions:',
+    'The whole report, with all commands, the timeline and the decisions:',
     ...commandWrapped(`drctl report ${name} --html > report.html`, width, ''),
     ...commandWrapped(`drctl report ${name} > report.md`, width, ''),
   ];

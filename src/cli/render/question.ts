@@ -68,7 +68,12 @@ function waitingTexts({ waiting = [], run = '', width }: QuestionLook): string[]
   // what is compared needs the lines more: how to answer comes before all the names
   const short = [
     `${text} ${how}`,
-    ...(more > 0 ? [`${first}, and ${more} more. ${how}`, `${waiting.length} others. ${how}`] : []),
+    ...(more > 0
+      ? [
+          `${first}, and ${more} more. ${how}`,
+          `${waiting.length} ${waiting.every((one) => one.startsWith('T')) ? 'to-dos' : 'others'}. ${how}`,
+        ]
+      : []),
   ];
   return [short.find((one) => section('WAITING', [one], width).length === 1) ?? text];
 }
@@ -134,7 +139,7 @@ function thenTexts(titles: readonly string[] = [], lead = 'Without'): string[] {
 function undoText({ reversible, follows }: Card): string {
   const found = commandIn(reversible);
   return found
-    ? `${follows ? 'Not of what follows from it. ' : ''}${found.lead} ${found.command}`
+    ? `${follows ? 'The steps after it stay done. ' : ''}${found.lead} ${found.command}`
     : sentence(reversible);
 }
 

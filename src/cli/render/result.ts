@@ -151,7 +151,7 @@ function leftLines(state: RunState, width: number): string[] {
 
 /** The sandbox of a drill is deleted: nobody has to clean up, and no command would find it. */
 function whatIsLeft(state: RunState): [label: string, when: string, then: string] {
-  const then = ' The report has a command for each.';
+  const then = ' The whole report has a command for each.';
   if (!isOver(state)) return ['CLEAN UP', 'Later', then];
   if (state.opened?.drill !== undefined) return ['CLEAN UP', 'Nothing here. After a real run', ''];
   // it has only switched things off, or kept them: that may have to stay for days

@@ -41,8 +41,8 @@ interface Waiting {
 /** A broken host must not keep a run asking for ever. */
 const INVALID_ANSWERS_AT_MOST = 10;
 
-/** The answers that approve what the question shows. */
-export const APPROVING: ReadonlySet<string> = new Set(['yes', 'establish']);
+/** The answers that approve what the question shows. Older journals have `establish` for `again`. */
+export const APPROVING: ReadonlySet<string> = new Set(['yes', 'again', 'establish']);
 
 /**
  * The one queue of questions, one on screen at a time. An answer is about one exact subject, and is durable before anybody

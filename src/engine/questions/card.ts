@@ -1,6 +1,6 @@
 import { shortRun } from '../../model/short-run.ts';
 import { deedsOf } from '../../changes/deeds.ts';
-import { KINDS } from '../../changes/index.ts';
+import { hasWayBack } from '../../changes/index.ts';
 import { isTask, RISKS, worstRisk, type Change } from '../../model/change.ts';
 import { drctlCommand } from '../../model/quote.ts';
 import { labelOf } from '../../model/object-ref.ts';
@@ -73,13 +73,8 @@ function reversibleOf(changes: readonly Change[], command: string): string {
       ? 'Not by drctl. By hand, because all volumes are kept'
       : 'Not by drctl: what is deleted stays deleted';
   if (worst === 'opaque') return 'Not known: drctl cannot see the effects';
-  const back = changes.filter(hasWayBack).length;
+  const back = changes.filter((change) => hasWayBack(change)).length;
   if (back === 0) return 'Not by drctl';
-  const what = back === changes.length ? '' : `${back} of ${changes.length} changes, `;
-  return `${what || 'Possible '}until somebody changes the same fields: ${command}`;
-}
-
-/** What the API says of the new object is not known yet. */
-function hasWayBack(change: Change): boolean {
-  return KINDS.get(change.kind)?.reverse?.(change, { uid: 'not known yet' }) !== undefined;
+  const what = back === changes.length ? 'this step' : `${back} of the ${changes.length} changes`;
+  return `Undoes ${what}, unless somebody has changed the same fields: ${command}`;
 }

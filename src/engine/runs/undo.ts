@@ -7,10 +7,12 @@ import { conduct, runContextOf, endingNow, type RunRequest } from './drive.ts';
 import { endingOfError, type Ending, type RunResult } from './outcome.ts';
 import { outwaitOldDriver } from './resume.ts';
 import { driverWordOf } from './run.ts';
-import { doneIn, undoStep, type Undone } from '../steps/undo-step.ts';
+import { stepToUndo } from './step-to-undo.ts';
+import { undoStep, type Undone } from '../steps/undo-step.ts';
 
 export interface UndoRequest extends RunRequest {
-  readonly step: string;
+  /** Its id or its title. Without one the error lists what can be undone. */
+  readonly step: string | undefined;
   readonly takeOver: boolean;
   readonly because?: string;
 }
@@ -19,9 +21,8 @@ export interface UndoRequest extends RunRequest {
 export async function runUndo(given: UndoRequest): Promise<RunResult> {
   const { store, run, driver } = given;
   const before = foldRun((await store.read(run)).lines);
-  const request = { ...given, ...besideWhich(before) };
+  const request = { ...given, ...besideWhich(before), step: stepToUndo(before, given, given.step) };
   const uid = before.opened?.target.identity.cluster.kubeSystemUid;
-  doneIn(before, request.step);
   const journal = await store.take(run, driver, { takeOver: request.takeOver });
   if (uid !== undefined)
     try {

@@ -59,14 +59,14 @@ async function askWhatNow(planned: PlannedStep, instance: Instance, context: Run
     about: { step: id, items: planned.items },
     text: `"${step.title}" was done, and has been changed since${planned.because === '' ? '' : ` (${planned.because})`}. Do it again?`,
     choices: [
-      { value: 'establish', label: 'Do it again now, with the changes above' },
+      { value: 'again', label: 'Do it again now, with the changes above' },
       { value: 'go-on', label: 'Leave it as it is now, and go on', reason: true },
       { value: 'pause', label: 'Pause the run' },
     ],
     approves: alone(planned),
     urgent: true,
   });
-  if (answer?.value === 'establish') {
+  if (answer?.value === 'again') {
     await reestablish(instance, context);
     return true;
   }

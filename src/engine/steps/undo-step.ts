@@ -65,16 +65,8 @@ async function withoutLosses(plan: UndoPlan, how: Foreseeing): Promise<UndoPlan>
 }
 
 /** Under `forEach`, the step by its name is all of its keys. */
-export function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
+function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
   const steps = Object.values(state.steps).filter((one) => one.id === step || one.id.startsWith(`${step}[`));
-  if (step.endsWith(':undo'))
-    throw new DrctlError('UnknownStep', 'user', 'an undo cannot be undone', {
-      nextSteps: ['resume the run, or run its runbook again'],
-    });
-  if (steps.length === 0)
-    throw new DrctlError('UnknownStep', 'user', `the run has begun no step "${step}"`, {
-      nextSteps: [`it has reached: ${Object.keys(state.steps).join(', ')}`],
-    });
   return steps
     .flatMap((one) => [...one.changes])
     .filter((one) => one.outcome === 'done' || one.outcome === 'settled-done')
@@ -201,7 +193,7 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: Pick<RunCon
     planned,
     step: plan.step,
     about: { undo: plan.step, changes: plan.changes },
-    text: `Undo ${counted(plan.changes.length, 'change')} of ${plan.step}?${left.length === 0 ? '' : ` ${left.length} stay as they are.`}`,
+    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${left.length} stay as they are.`}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',

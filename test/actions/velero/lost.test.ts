@@ -45,6 +45,6 @@ it('the plan says what a backup does not have, also while old volumes of other s
     { impactAt: IMPACT },
   );
   expect(planned).toMatchObject({
-    lost: expect.stringContaining('in the last 1h before the incident start') as string,
+    lost: expect.stringContaining('The last 1h of data before the incident start is lost') as string,
   });
 });

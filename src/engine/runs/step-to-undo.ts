@@ -1,0 +1,37 @@
+import { hasWayBack } from '../../changes/index.ts';
+import { doneChanges, type RunState } from '../../journal/fold.ts';
+import { titleOfStep } from '../../journal/step-title.ts';
+import type { Change } from '../../model/change.ts';
+import { DrctlError } from '../../model/errors.ts';
+import { drctlCommand } from '../../model/quote.ts';
+import { shortRun } from '../../model/short-run.ts';
+import type { RunRequest } from './drive.ts';
+
+/** The id of the step that a person means by an id or a title. Throws `UnknownStep`, with a command for each step that can be undone. */
+export function stepToUndo(
+  state: RunState,
+  { run, kinds }: Pick<RunRequest, 'run' | 'kinds'>,
+  name: string | undefined,
+): string {
+  if (name?.endsWith(':undo'))
+    throw new DrctlError('UnknownStep', 'user', 'an undo cannot be undone', {
+      nextSteps: ['resume the run, or run its runbook again'],
+    });
+  const steps = Object.values(state.steps).filter(({ id }) => !id.endsWith(':undo'));
+  if (name !== undefined && steps.some(({ id }) => id === name || id.startsWith(`${name}[`))) return name;
+  const [titled, ...others] = steps.filter(({ id }) => titleOfStep(state, id).toLowerCase() === name?.toLowerCase());
+  if (titled && others.length === 0) return titled.id;
+  const commands = steps
+    .filter((step) => isReversible(doneChanges(step), kinds))
+    .map(({ id }) => `${drctlCommand('undo', shortRun(run), id)} # ${titleOfStep(state, id)}`);
+  const what = name === undefined ? 'name the step to undo' : `the run has begun no step "${name}"`;
+  const which =
+    commands.length === 0 ? 'It has done nothing that drctl can undo' : 'These have changes with a way back';
+  throw new DrctlError('UnknownStep', 'user', `${what}. ${which}`, { nextSteps: commands.toReversed() });
+}
+
+/** As the question of the step has said it: not where it deletes, or has effects that drctl cannot see. */
+function isReversible(changes: readonly Change[], kinds: RunRequest['kinds']): boolean {
+  const isPlain = changes.every(({ risk }) => risk !== 'destructive' && risk !== 'opaque');
+  return isPlain && changes.some((change) => hasWayBack(change, kinds));
+}
