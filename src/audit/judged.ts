@@ -10,6 +10,7 @@ import { canBeCopied, disksIn, keyOfClaim, madeAt } from './disks.ts';
 import { isLeftOut } from './left-out.ts';
 import { type Copy, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
+import { doubtOfStorage } from './served.ts';
 import { type DatedBackup, hasCopy, staysOnDisk } from './velero-copies.ts';
 
 /** A day, and the time that the next backup takes. */
@@ -41,23 +42,29 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   const age = `${oldest.by}, is ${formatDuration(Math.max(0, seen.view.now - oldest.at))} old`;
   const young = missing.length === 0 ? '' : ` ${missing.length} of them ${missing.length === 1 ? 'is' : 'are'} younger.`; // prettier-ignore
   const text = `${claims.length === 1 ? 'Its newest copy' : 'The oldest of their copies'}, ${age}.${young}`;
-  const unsure = found.find(({ copy }) => copy?.isUnsure === true)?.copy;
-  if (!unsure) return { isCopied: isRecent, isSafe: isRecent, text };
-  const doubt = `${unsure.by} has a volume policy, which may leave disks out: see velero backup describe --details.`;
+  const doubt = found.map(({ copy }) => copy?.doubt).find((one) => one !== undefined);
+  if (doubt === undefined) return { isCopied: isRecent, isSafe: isRecent, text };
   return { isCopied: isRecent, isSafe: false, text: `${text} ${doubt}` };
 }
 
-/** Only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering). */
-function isUnsure({ object, named }: DatedBackup, claim: Thing, snapshots: Seen['snapshots']): boolean {
+function doubtOf(
+  { name, object, named, url }: DatedBackup,
+  claim: Thing,
+  { snapshots, view }: Seen,
+): string | undefined {
   const key = keyOfClaim(claim);
-  return fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key);
+  // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)
+  if (fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key))
+    return `Backup ${name} has a volume policy, which may leave disks out: see velero backup describe --details.`;
+  return doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
 }
 
-function copyOf(claim: Thing, { view, backups, copies, snapshots }: Seen): Copy | undefined {
+function copyOf(claim: Thing, seen: Seen): Copy | undefined {
+  const { view, backups, copies, snapshots } = seen;
   const backup = backups.find((one) => hasCopy(one, claim, view) && !isGone(one, claim, snapshots));
   const made = madeAt(claim, view);
   const all = [
-    ...(backup ? [{ by: `Backup ${backup.name}`, at: backup.at, isUnsure: isUnsure(backup, claim, snapshots) }] : []),
+    ...(backup ? [{ by: `Backup ${backup.name}`, at: backup.at, doubt: doubtOf(backup, claim, seen) }] : []),
     ...marksOf(claim, view).flatMap((mark) => copies.get(mark) ?? []),
   ];
   return all.filter(({ at, isOfDisk = false }) => isOfDisk || at >= made).toSorted((a, b) => b.at - a.at)[0];

@@ -3,7 +3,7 @@ import type { Thing } from '../consequences/thing.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { isOnItsDisk, keyOfClaim, volumeOf } from './disks.ts';
-import { homeOf } from './served.ts';
+import { doubtOfStorage, homeOf } from './served.ts';
 
 /** A copy of one disk that its namespace does not take along. */
 export interface Copy {
@@ -13,8 +13,8 @@ export interface Copy {
   readonly at: number;
   /** It names the disk itself, so it counts whichever claim was on that disk then. */
   readonly isOfDisk?: boolean;
-  /** It may have left this disk out. */
-  readonly isUnsure?: boolean;
+  /** Why it may not have this disk, or may not outlive it; a sentence. */
+  readonly doubt?: string | undefined;
 }
 
 /** A kind whose objects are copies, and say of what. */
@@ -23,6 +23,7 @@ interface CopyKind {
   readonly kind: string;
   /** Undefined where it has not ended well, or goes with its namespace. */
   readonly at: (copy: KubeObject, view: ClusterView) => number | undefined;
+  readonly doubt?: (copy: KubeObject, view: ClusterView) => string | undefined;
   /** One of the marks by which a claim is known: see `marksOf`. */
   readonly of: (copy: KubeObject) => string | undefined;
 }
@@ -54,6 +55,10 @@ const KINDS: readonly CopyKind[] = [
       !isStoredBeside(backup, view)
         ? timeAt(backup, 'status', 'startedAt')
         : undefined,
+    doubt: (backup, view) =>
+      addressesOf(backup, view)
+        .map((url) => doubtOfStorage(url, backup.metadata.namespace ?? '', view))
+        .find((one) => one !== undefined),
     of: (backup) => `database ${backup.metadata.namespace}/${textAt(backup, 'spec', 'cluster', 'name')}`,
   },
   {
@@ -79,12 +84,20 @@ const KINDS: readonly CopyKind[] = [
 
 /** By the mark of what they are of. */
 export function namedCopiesIn(view: ClusterView): ReadonlyMap<string, readonly Copy[]> {
-  const copies = KINDS.flatMap(({ group, kind, at, of }) =>
+  const copies = KINDS.flatMap(({ group, kind, at, of, doubt }) =>
     view.ofKind(group, kind).flatMap(({ object }) => {
       const [mark, time] = [of(object), at(object, view)];
       return mark === undefined || time === undefined
         ? []
-        : [{ mark, by: `${kind} ${object.metadata.name}`, at: time, isOfDisk: mark.startsWith('disk ') }];
+        : [
+            {
+              mark,
+              by: `${kind} ${object.metadata.name}`,
+              at: time,
+              isOfDisk: mark.startsWith('disk '),
+              doubt: doubt?.(object, view),
+            },
+          ];
     }),
   );
   return Map.groupBy(copies, ({ mark }) => mark);
@@ -101,18 +114,19 @@ export function marksOf(claim: Thing, view: ClusterView): string[] {
   ];
 }
 
-/** Its bucket is served from its own namespace. A backup by the Barman plugin has its address in an ObjectStore, and not in its status. */
+/** Its bucket is served from its own namespace. */
 function isStoredBeside(backup: KubeObject, view: ClusterView): boolean {
   const { namespace } = backup.metadata;
+  return addressesOf(backup, view).some((url) => homeOf(url, view, namespace)?.namespace === namespace);
+}
+
+/** A backup by the Barman plugin has its address in an ObjectStore, and not in its status. */
+function addressesOf(backup: KubeObject, view: ClusterView): (string | undefined)[] {
   const stores = view
     .ofKind('barmancloud.cnpg.io', 'ObjectStore')
-    .filter(({ object }) => object.metadata.namespace === namespace)
+    .filter(({ object }) => object.metadata.namespace === backup.metadata.namespace)
     .map(({ object }) => textAt(object, 'spec', 'configuration', 'endpointURL'));
-  const urls = [
-    textAt(backup, 'status', 'endpointURL'),
-    ...(textAt(backup, 'spec', 'method') === 'plugin' ? stores : []),
-  ];
-  return urls.some((url) => homeOf(url, view, namespace)?.namespace === namespace);
+  return [textAt(backup, 'status', 'endpointURL'), ...(textAt(backup, 'spec', 'method') === 'plugin' ? stores : [])];
 }
 
 function takenAt(content: KubeObject, view: ClusterView): number | undefined {

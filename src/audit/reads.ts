@@ -1,5 +1,7 @@
 import type { KindRead } from '../inventory/controller-kinds.ts';
 import type { KubeObject } from '../ports/read-world.ts';
+import { ROUTE_KINDS } from './routes.ts';
+import { isLoneCleaner } from './rules/janitors.ts';
 import { isToken } from './rules/tokens.ts';
 
 /** What is read beside that by which consequences are judged. A kind that the cluster does not serve has no objects. */
@@ -14,7 +16,7 @@ export interface AuditRead extends KindRead {
 
 const WEBHOOK = 'whether a webhook would keep pods from starting';
 const AGAIN = 'whether something would make the workloads again';
-const CIRCLE = 'whether a registry or Git server of this cluster is needed to recover it';
+const CIRCLE = 'whether a registry, Git server or storage of backups in this cluster is needed to recover it';
 const BACKUP = 'whether a backup has what would be lost';
 const JANITOR = 'whether a program deletes what is old';
 
@@ -32,8 +34,15 @@ export const READS: readonly AuditRead[] = [
     isExtra: true,
   },
   { versions: ['apps/v1'], kind: 'Deployment', tells: AGAIN },
-  { versions: ['networking.k8s.io/v1'], kind: 'Ingress', tells: CIRCLE },
-  { versions: ['gateway.networking.k8s.io/v1'], kind: 'HTTPRoute', tells: CIRCLE, isExtra: true },
+  { versions: ['apps/v1'], kind: 'DaemonSet', tells: JANITOR, isExtra: true },
+  { versions: ['v1'], kind: 'Pod', tells: JANITOR, isExtra: true, isWanted: isLoneCleaner },
+  { versions: ['v1'], kind: 'Service', tells: CIRCLE, isExtra: true },
+  ...ROUTE_KINDS.map(({ versions, kind }) => ({
+    versions,
+    kind,
+    tells: CIRCLE,
+    ...(kind !== 'Ingress' && { isExtra: true as const }),
+  })),
   {
     versions: ['v1'],
     kind: 'ConfigMap',

@@ -19,6 +19,8 @@ export interface DatedBackup extends BackupFacts {
   readonly isForeign: boolean;
   /** The namespace in which its storage runs: it goes with that. */
   readonly home?: string;
+  /** Of its storage, where that is not the usual one of its provider. */
+  readonly url?: string;
   /** By the key of a claim: copies that say which disk they are of. */
   readonly named: ReadonlySet<string>;
   /** Copies that do not say it. */
@@ -131,7 +133,7 @@ function placeOf(
   { object }: Thing,
   view: ClusterView,
   areLocationsKnown: boolean,
-): Pick<DatedBackup, 'trouble' | 'home'> {
+): Pick<DatedBackup, 'trouble' | 'home' | 'url'> {
   const name = textAt(object, 'spec', 'storageLocation') ?? 'default';
   const location = view
     .ofKind('velero.io', 'BackupStorageLocation')
@@ -139,8 +141,9 @@ function placeOf(
   if (!location) return areLocationsKnown ? { trouble: `storage location ${name} is gone` } : {};
   if (textAt(location.object, 'status', 'phase') === 'Unavailable')
     return { trouble: `storage location ${name} cannot be reached` };
-  const home = homeOf(textAt(location.object, 'spec', 'config', 's3Url'), view, object.metadata.namespace)?.namespace;
-  return home === undefined ? {} : { home };
+  const url = textAt(location.object, 'spec', 'config', 's3Url');
+  const home = homeOf(url, view, object.metadata.namespace)?.namespace;
+  return { ...(home !== undefined && { home }), ...(url !== undefined && { url }) };
 }
 
 /**

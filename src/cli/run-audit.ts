@@ -61,7 +61,7 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
 }
 
 function written(found: AuditedCluster, flags: AuditFlags): string {
-  if (flags.junit) return auditJunit(printable(found));
+  if (flags.junit) return auditJunit(printable(found), flags.strict);
   if (flags.prometheus) return auditPrometheus(found, Date.now());
   if (flags.json || flags.sarif) return `${JSON.stringify(flags.sarif ? auditSarif(found) : found, null, 2)}\n`;
   return auditText(found, process.stdout.columns ?? 100, flags.all);

@@ -30,6 +30,7 @@ export class Audit extends BaseCommand {
       summary: 'Print a CronJob that does this in the cluster, with its rights and an alert; looks at nothing',
       helpValue: 'CRON',
       dependsOn: ['image'],
+      exclusive: ['accept', 'strict', 'sarif', 'junit', 'prometheus', 'json', 'all'],
     }),
     image: Flags.string({ summary: 'With --schedule: an image that has drctl', helpValue: 'IMAGE' }),
     namespace: Flags.string({

@@ -81,6 +81,7 @@ const TABLE: Readonly<Record<string, string>> = {
   'monitoring.coreos.com': 'ServiceMonitor:servicemonitors PodMonitor:podmonitors PrometheusRule:prometheusrules',
   'notification.toolkit.fluxcd.io': 'Provider:providers Alert:alerts Receiver:receivers',
   'image.toolkit.fluxcd.io': 'ImageRepository:imagerepositories ImagePolicy:imagepolicies',
+  'networking.istio.io': 'VirtualService:virtualservices',
   'traefik.io': 'IngressRoute:ingressroutes Middleware:middlewares',
   'bitnami.com': 'SealedSecret:sealedsecrets',
   'cilium.io':

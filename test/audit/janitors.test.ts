@@ -43,3 +43,27 @@ it.each([
   const found = await idsFor('batch/v1 CronJob tools/clean', { image: 'kubectl', command: ['sh', '-c', script] });
   expect(found).toHaveLength(isFound ? 1 : 0);
 });
+
+it.each([
+  [
+    'kubectl get ns -o name | cut -d/ -f2 | xargs -I{} kubectl delete pods -n {} --field-selector=status.phase=Failed',
+    0,
+  ],
+  ['for n in $(kubectl get ns -o name); do kubectl delete jobs --all -n $n; done', 0],
+  ['for p in $(kubectl get pods -o name); do kubectl delete $p; done', 0],
+  ['kubectl delete \\\n  pvc -l tmp=1', 1],
+  ['for p in $(kubectl get pvc -o name); do kubectl delete "$p"; done', 1],
+  ['kubectl get pvc -o name | xargs -I{} kubectl delete {}', 1],
+])('a script of several parts: %s', async (script, count) => {
+  const container = { image: 'kubectl', command: ['sh', '-c', script] };
+  expect(await idsFor('apps/v1 DaemonSet tools/clean', container)).toHaveLength(count);
+});
+
+it.each([
+  ['Running', 1],
+  ['Succeeded', 0],
+])('a single pod that deletes claims, and is %s', async (phase, count) => {
+  const spec = { containers: [{ image: 'kubectl', command: ['kubectl', 'delete', 'pvc', '--all'] }] };
+  const objects = [make('v1 Namespace tools'), make('v1 Pod tools/clean', { spec, status: { phase } })];
+  expect((await audit(stillWorld({ objects }))).weaknesses).toHaveLength(count);
+});

@@ -30,7 +30,7 @@ const found: AuditedCluster = {
 };
 
 it('JUnit: a finding fails, an accepted one is skipped, what was not seen is an error, the rest passes', () => {
-  const read = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '' }).parse(auditJunit(found)) as {
+  const read = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '' }).parse(auditJunit(found, true)) as {
     testsuites: { failures: string; testsuite: { testcase: Record<string, unknown>[] } };
   };
   expect(read.testsuites).toMatchObject({ tests: '5', failures: '2', errors: '1', skipped: '1' });

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { fieldOf, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -84,7 +84,11 @@ async function applicationsOf(namespace: string, kube: KubeReader): Promise<read
   return (await kube.list(api, 'Application')).filter((one) => {
     const destination = fieldOf(one, 'spec', 'destination');
     const isHere = IN_CLUSTER.includes(textAt(destination, 'server') ?? textAt(destination, 'name') ?? '');
-    return isHere && textAt(destination, 'namespace') === namespace;
+    // the destination is only the namespace of what names none
+    const written = listAt(one, 'status', 'resources').map((object) =>
+      textAt(object, textAt(object, 'kind') === 'Namespace' ? 'name' : 'namespace'),
+    );
+    return isHere && [textAt(destination, 'namespace'), ...written].includes(namespace);
   });
 }
 

@@ -5,7 +5,7 @@ import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
 import type { AuditRule } from '../rule.ts';
 import type { Seen } from '../seen.ts';
-import { homeOf, hostOf } from '../served.ts';
+import { homeOf, hostOf, type Home } from '../served.ts';
 
 /** Something that a recovery needs, and the host that gives it. */
 interface Need {
@@ -31,7 +31,7 @@ export const circles: AuditRule = {
   find: (seen) => {
     const needs = needsOf(seen).flatMap((need) => {
       const home = homeOf(need.host, seen.view);
-      return home === undefined ? [] : [{ ...need, by: home.by }];
+      return home === undefined ? [] : [{ ...need, ...home }];
     });
     return [...Map.groupBy(needs, ({ host, what }) => `${what} ${host}`)].flatMap(([key, all]) => {
       const [first] = all;
@@ -40,11 +40,7 @@ export const circles: AuditRule = {
   },
 };
 
-function weaknessOf(
-  key: string,
-  { what, host, by }: Need & { readonly by: string },
-  who: ReadonlySet<string>,
-): Weakness {
+function weaknessOf(key: string, { what, host, by, check }: Need & Home, who: ReadonlySet<string>): Weakness {
   const [one = ''] = who;
   const whose = who.size === 1 ? one : counted(who.size, what === 'images' ? 'workload' : 'object');
   return {
@@ -52,13 +48,13 @@ function weaknessOf(
     severity: 'warning',
     text: `${SAYS[what].text} ${whose} ${what === 'backups' ? 'lie at' : 'come from'} ${host}, which this cluster serves (${by}). After a loss of the cluster nothing answers there.${what === 'backups' ? ' If their storage runs here too, they are lost.' : ''}`,
     by: [],
-    check: `kubectl get ingress,service -A | grep ${host.split('.')[0] ?? host}`,
+    check,
     fix: [SAYS[what].fix],
   };
 }
 
 function needsOf({ view }: Seen): Need[] {
-  const images = ['Deployment', 'StatefulSet']
+  const images = ['Deployment', 'StatefulSet', 'DaemonSet']
     .flatMap((kind) => view.ofKind('apps', kind))
     .flatMap((one) => imagesOf(one).flatMap((image) => needOf(registryOf(image), 'images', one)));
   const sources = view.ofKind('argoproj.io', 'Application').flatMap((one) => {

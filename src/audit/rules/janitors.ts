@@ -1,5 +1,6 @@
 import { nameOf, type Thing } from '../../consequences/thing.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 import type { AuditRule } from '../rule.ts';
 
 /** Kinds that hold data, or take it along. */
@@ -22,9 +23,13 @@ export const janitors: AuditRule = {
     const programs = [
       ['apps', 'Deployment'],
       ['apps', 'StatefulSet'],
+      ['apps', 'DaemonSet'],
       ['batch', 'CronJob'],
+      ['', 'Pod'],
     ] as const;
-    const running = programs.flatMap(([group, kind]) => view.ofKind(group, kind)).filter(isCleaner);
+    const running = programs
+      .flatMap(([group, kind]) => view.ofKind(group, kind))
+      .filter(({ object }) => isCleaner(object));
     const marked = view.all().filter((one) => DATA.has(one.object.kind) && expiryOf(one) !== undefined);
     return [
       ...[...cleaners, ...running].map((one) =>
@@ -76,8 +81,8 @@ function cleans({ object }: Thing): boolean {
 const CLEANERS =
   /kube-janitor|kube-cleanup-operator|k8s-ttl-controller|(?:namespace|ns|pvc?|volume)s?-(?:cleaner|cleanup|janitor|reaper|pruner)/i;
 /** `kubectl delete` in a script, and what it deletes. */
-const DELETES = /\b(?:kubectl|oc)\b.*?\bdelete\s+(?:-\S+\s+)*(\S+)/;
-const LISTS = /\b(?:kubectl|oc)\b.*?\bget\s+(?:-\S+\s+)*(\S+).*\bdelete\b/;
+const DELETES = /\b(?:kubectl|oc)\b.*?\bdelete\b\s*(?:-\S+\s*)*(\S*)/;
+const LISTS = /\b(?:kubectl|oc)\b.*?\bget\s+(?:-\S+\s+)*([\w,./]+)/;
 const HOLDS_DATA = /^(?:ns|namespaces?|projects?|pvc?|persistentvolume(?:claim)?s?)$/i;
 /** Other commands that take disks, or whole applications, away. */
 const TAKES_ALL = /\baws\s+ec2\s+delete-(?:volume|snapshot)\b|\bhelm\s+(?:uninstall|delete)\b/;
@@ -87,25 +92,38 @@ const PRINTED = /\b(?:echo|printf)\s+(?:-\w+\s+)?(?:"(?:(?!\$\()[^"`])*"|'[^']*'
 
 /** Each command of a script by itself, without its comments and messages. */
 function deletesData(script: string): boolean {
-  return script
+  const commands = script
+    .replaceAll(/\\\n/g, ' ')
     .replaceAll(PRINTED, '')
     .split(/[;&\n]/)
-    .map((command) => command.replace(/(?:^|\s)#.*$/, ''))
-    .some((command) => {
-      // what is piped into it was listed before
-      const what = (command.includes('xargs') ? LISTS : DELETES).exec(command)?.[1] ?? '';
-      return TAKES_ALL.test(command) || what.split(',').some((one) => HOLDS_DATA.test(one.split(/[./]/)[0] ?? ''));
-    });
+    .map((command) => command.replace(/(?:^|\s)#.*$/, ''));
+  let listed = '';
+  return commands.some((command) => {
+    listed = LISTS.exec(command)?.[1] ?? listed;
+    const named = DELETES.exec(command);
+    // where it names no kind, it deletes what was listed before: by a pipe, or in a variable
+    const what = named && (/^[a-z]/i.test(named[1] ?? '') ? named[1] : listed);
+    return (
+      TAKES_ALL.test(command) || (what ?? '').split(',').some((one) => HOLDS_DATA.test(one.split(/[./]/)[0] ?? ''))
+    );
+  });
 }
 
 /** They say in which namespace, not what. */
-const WHERE = /--all-namespaces|(?:-n|--namespace)[= ]?\S+/g;
+const WHERE = /--all-namespaces|(?<=\s)(?:-n|--namespace)[= ]?\S+/g;
+
+/** A pod that somebody has started by hand, and that still runs. Of the others their workload tells. */
+export function isLoneCleaner(pod: KubeObject): boolean {
+  const hasEnded = ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase') ?? '');
+  return pod.metadata.ownerReferences === undefined && !hasEnded && isCleaner(pod);
+}
 
 /** Unless it only reports, or is told to leave data alone. */
-function isCleaner({ object }: Thing): boolean {
+function isCleaner(object: KubeObject): boolean {
   const job = object.kind === 'CronJob' ? ['jobTemplate', 'spec'] : [];
   if (fieldOf(object, 'spec', 'suspend') === true || fieldOf(object, 'spec', 'replicas') === 0) return false;
-  return listAt(object, 'spec', ...job, 'template', 'spec', 'containers').some((container) => {
+  const pod = object.kind === 'Pod' ? [] : [...job, 'template', 'spec'];
+  return listAt(object, 'spec', ...pod, 'containers').some((container) => {
     const words = [...textsAt(container, 'command'), ...textsAt(container, 'args')].join(' ').replace(WHERE, '');
     if (/--dry-run(?!=(?:false|none))/.test(words)) return false;
     if (/\bdelete\b/.test(words) || TAKES_ALL.test(words)) return deletesData(words);

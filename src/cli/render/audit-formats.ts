@@ -41,13 +41,17 @@ export function auditSarif({ weaknesses, accepted, rules, unseen, context }: Aud
   };
 }
 
-/** As CI servers read it: a finding fails, an accepted one is skipped, what could not be looked at is an error, and a rule that found nothing passes. */
-export function auditJunit({ weaknesses, accepted, rules, unseen, context }: AuditedCluster): string {
+/**
+ * As CI servers read it, and as the exit code has it: a danger fails, and with `strict` a warning. Other findings are skipped. What could not be
+ * looked at is an error, and a rule that found nothing passes.
+ */
+export function auditJunit({ weaknesses, accepted, rules, unseen, context }: AuditedCluster, strict: boolean): string {
+  const failing = weaknesses.filter(({ id, severity }) => !accepted.includes(id) && (strict || severity === 'data'));
   const cases = [
     ...weaknesses.map((one) => {
-      const inner = accepted.includes(one.id)
-        ? '<skipped message="accepted"/>'
-        : `<failure type="${one.severity}" message="${xml(one.text)}">${xml(textOf(one))}</failure>`;
+      const inner = failing.includes(one)
+        ? `<failure type="${one.severity}" message="${xml(one.text)}">${xml(textOf(one))}</failure>`
+        : `<skipped message="${accepted.includes(one.id) ? 'accepted' : xml(`warning: ${textOf(one)}`)}"/>`;
       return `<testcase classname="${ruleOf(one)}" name="${xml(one.id)}">${inner}</testcase>`;
     }),
     ...unseen.map(
@@ -57,8 +61,7 @@ export function auditJunit({ weaknesses, accepted, rules, unseen, context }: Aud
       .filter(({ name }) => !weaknesses.some((one) => ruleOf(one) === name))
       .map(({ name, finds }) => `<testcase classname="${name}" name="${xml(finds)}: none"/>`),
   ];
-  const failures = weaknesses.length - accepted.length;
-  const counts = `tests="${cases.length}" failures="${failures}" errors="${unseen.length}" skipped="${accepted.length}"`;
+  const counts = `tests="${cases.length}" failures="${failing.length}" errors="${unseen.length}" skipped="${weaknesses.length - failing.length}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,

@@ -67,3 +67,13 @@ it('has a StatefulSet keep its claims first: an owner that is gone would have th
   });
   expect(others.filter(({ key }) => key.startsWith('claims of'))).toEqual([]);
 });
+
+it.each([
+  [{ kind: 'Deployment', namespace: 'shop', name: 'web' }, true],
+  [{ kind: 'Namespace', name: 'shop' }, true],
+  [{ kind: 'Deployment', namespace: 'other', name: 'shop' }, false],
+])('an Application with another destination that lists %o is guarded: %s', async (resource, isGuarded) => {
+  const platform = { ...application('platform', [], 'default'), status: { resources: [resource] } };
+  const keys = itemsOf(await planIn(kubeGuard, input, { objects: [...places, platform] })).map(({ key }) => key);
+  expect(keys.includes('Application platform')).toBe(isGuarded);
+});
