@@ -49,6 +49,9 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
 /** What a `templatePatch` may say of the place of objects. */
 const PLACING = /\b(?:sources?|destination):/;
 
+/** And, before `spec`, of the name of the Application. */
+const NAMING = /\bmetadata:[^]*^\s+name:/m;
+
 /** `computed`: what says where objects come from or go to, and needs more than plain parameters (argo-cd docs, applicationset/Template). */
 function madeOf(
   template: JsonObject,
@@ -58,6 +61,8 @@ function madeOf(
   const filled = filledWith(template, parameters) as JsonObject;
   const text = filledWith(patch, parameters) as string;
   const isPlain = !text.includes('{{');
+  if (!isPlain && NAMING.test(text.split(/^\s*spec:/m)[0] ?? ''))
+    return { value: mergedWith(filled, { metadata: { name: '{{ by its templatePatch }}' } }, false) as JsonObject };
   if (!isPlain && PLACING.test(text))
     return { value: filled, computed: 'a source or destination in its templatePatch' };
   const change = isPlain && text !== '' ? parseText(text).documents[0]?.value : undefined;

@@ -70,3 +70,16 @@ it.each([
   commitIn(root, { 'db.yaml': chart.replace('chart: postgres', `chart: postgres\n    helm: {releaseName: ${name}}`) });
   expect((await reportIn(root, { changedSince: 'HEAD~1..HEAD' })).changes?.renamedReleases).toEqual(renamed);
 });
+
+it.each([
+  ['metadata:\n      name: shop-{{ .part | lower }}', []],
+  ['metadata:\n      labels: {part: "{{ .part | lower }}"}', ['duplicate Application argocd/shop']],
+])('a set with one name in its template, and the templatePatch %j', async (patch, found) => {
+  const set = `${manifest('argoproj.io/v1alpha1', 'ApplicationSet', 'all', 'argocd')}spec:
+  generators: [{list: {elements: [{part: A}, {part: B}]}}]
+  template: {metadata: {name: shop}, spec: {}}
+  templatePatch: |
+    ${patch}
+`;
+  expect(await failing({ 'set.yaml': set })).toEqual(found);
+});
