@@ -369,9 +369,9 @@ phases:
           means: there is a setting for it
         gate:
           choose:
-            question: What should happen to the tasks that were missed since the incident start? After "expire" drctl asks once more
+            question: What should happen to the tasks that were missed since the incident start?
             answers:
-              expire: They fail. Customers see them as failed.
+              expire: They fail. Customers see them as failed. You confirm that before tasks start.
               run: All of them run now, one after the other.
       - id: expire
         title: Let missed tasks fail

@@ -6,6 +6,7 @@ import { straysIn, withOwners } from '../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { setFactsOf, type SetFacts } from '../inventory/workloads.ts';
 import type { Guard, Situation } from '../model/action.ts';
+import { counted } from '../model/counted.ts';
 import { digestOf } from '../model/digest.ts';
 import { isDrctlError } from '../model/errors.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
@@ -20,7 +21,7 @@ export function tooEarlyFor(
   waiting: readonly string[],
 ): { readonly guard: Guard; readonly because: string; readonly next: readonly string[] } | undefined {
   if (waiting.length === 0) return undefined;
-  const more = waiting.length > 1 ? ` (and ${waiting.length - 1} more)` : '';
+  const more = waiting.length > 1 ? ` (and ${counted(waiting.length - 1, 'more reason')})` : '';
   const evidence = digestOf({ name: 'unfinished', found: [...waiting] });
   // as it can be typed
   const guard: Guard = { name: 'unfinished', object: name.replace(' ', '/'), evidence, overridable: true };

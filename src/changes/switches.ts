@@ -71,6 +71,9 @@ const RULES: readonly Rule[] = [
   },
 ];
 
+const STOPPED =
+  'it starts, and may work on new, empty volumes. First see that "drctl volumes" shows each claim on the volume with its data';
+
 /** What any write to fields of a Kubernetes object leaves behind. An object that is made as a whole is not switched. */
 export function fieldTraces(change: Change): Traces {
   const { object, before, after } = change;
@@ -81,7 +84,8 @@ export function fieldTraces(change: Change): Traces {
   const notes = notesOf(change).flatMap((rule) => switchBy(rule, change));
   const keys = notes.map(({ path }) => path.at(-1) ?? '');
   // members are started by scaling: an undo of their step would also take back what it did to claims
-  if (keys.includes(HOLD_NOTES.members)) return { switches };
+  if (keys.includes(HOLD_NOTES.members))
+    return { switches: switches.map((one) => (one.after === 0 ? { ...one, mind: STOPPED } : one)) };
   const isHeld = keys.some(isHoldNote);
   if (!isHeld) return { switches: [...switches, ...notes] };
   // without its notes nobody could give back what was stopped: `drctl undo` takes them away with it

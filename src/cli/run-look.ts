@@ -126,6 +126,9 @@ export async function reportCommand(
 ): Promise<void> {
   const tools = toolsFor(flags);
   const run = await findRunToRead(name, undefined, tools);
+  const others = name === undefined ? (await listRuns(tools)).filter((one) => one.run !== run && !isOver(one)) : [];
+  for (const other of others)
+    process.stderr.write(`This is the newest run. An older one is not finished: drctl report ${shortRun(other.run)}\n`);
   const store = await tools.store();
   const { lines } = await store.read(run);
   if (process.stdout.isTTY && !flags.json && !flags.html) {

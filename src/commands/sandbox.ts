@@ -2,6 +2,10 @@ import { Args, Flags } from '@oclif/core';
 import { BaseCommand } from '../cli/base-command.ts';
 import { COMMON_FLAGS } from '../cli/flags.ts';
 
+/** Written out: `--help` reads no folder. */
+const SCENARIO =
+  'a scenario file, or one that ships: argocd-deleted-stateful-app, cluster-lost, namespace-applied-again, namespace-deleted';
+
 export class SandboxStart extends BaseCommand {
   static override summary = 'Start the embedded cluster and cloud, as a server for kubectl and aws too';
   static override flags = { ...COMMON_FLAGS };
@@ -32,7 +36,7 @@ export class SandboxStatus extends BaseCommand {
 export class SandboxBreak extends BaseCommand {
   static override summary = "Lay out a scenario's application in the sandbox and break it";
   static override args = {
-    scenario: Args.string({ required: true, description: 'name of a scenario that ships, or a scenario file' }),
+    scenario: Args.string({ required: true, description: SCENARIO }),
   };
   static override flags = { ...COMMON_FLAGS };
   async run(): Promise<void> {
@@ -45,7 +49,7 @@ export class Drill extends BaseCommand {
   static override summary = 'Rehearse a disaster from beginning to end in a sandbox of its own';
   static override description = 'On a terminal you answer its questions. Without one the scenario answers them.';
   static override args = {
-    scenario: Args.string({ required: true, description: 'name of a scenario that ships, or a scenario file' }),
+    scenario: Args.string({ required: true, description: SCENARIO }),
   };
   static override flags = { ...COMMON_FLAGS, keep: Flags.boolean({ summary: 'Leave the sandbox running afterwards' }) };
   async run(): Promise<void> {

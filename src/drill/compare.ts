@@ -37,7 +37,7 @@ export function comparisonText(found: Comparison): string {
   return [
     found.restored === 0
       ? `SAME AS BEFORE  All ${own} claims are on their old volumes, with their content.`
-      : `SAME AS BEFORE  ${own} claims are on their old volumes, with their content. ${found.restored} are on volumes restored from the last good backup.`,
+      : `SAME AS BEFORE  ${own} claims are on their old volumes, with their content. ${found.restored} are on volumes restored from the last good backup: they lack what is named under LOST.`,
     `Records before: ${found.records.before}. Now: ${found.records.after}. None of the old ones is missing${found.restored === 0 ? '' : ' on the old volumes'}.`,
   ].join('\n');
 }

@@ -153,3 +153,6 @@ export interface CheckResult {
   readonly passed: boolean;
   readonly because: string;
 }
+
+/** Why a step has regressed that `drctl undo` took back. */
+export const UNDONE = 'undone';

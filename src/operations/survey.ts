@@ -15,11 +15,13 @@ export interface SurveyRequest extends GivenImpact {
   readonly namespace?: string;
 }
 
+export interface SurveyedVolume extends InventoryRow, DiskVerdict {
+  /** Whether the claim of this row is bound to it now. */
+  readonly claimIsOnIt: boolean;
+}
+
 /** What survived: every volume in scope, with its claim, its disk, and on what look that rests. Reads only. */
-export async function survey(
-  request: SurveyRequest,
-  tools: Pick<Toolbox, 'openWorld'>,
-): Promise<(InventoryRow & DiskVerdict)[]> {
+export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openWorld'>): Promise<SurveyedVolume[]> {
   const { target, namespace } = request;
   const { world, close } = await tools.openWorld(target, { userAgent: 'survey' });
   try {
@@ -36,7 +38,12 @@ export async function survey(
     const later = laterThanDisks(found, found.cloud ? await world.cloud.snapshots({ madeFor }) : [], impactAt);
     const when = { copies, later, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
     const verdicts = verdictsOf(rows, found, when);
-    return rows.map((row, index) => ({ ...row, ...(verdicts[index] as DiskVerdict) }));
+    const strayed = new Set(found.strayed?.map(({ name }) => name));
+    return rows.map((row, index) => ({
+      ...row,
+      ...(verdicts[index] as DiskVerdict),
+      claimIsOnIt: row.phase.startsWith('Bound') && !strayed.has(row.pv),
+    }));
   } finally {
     await close();
   }

@@ -35,12 +35,13 @@ export function leftoversOf(state: Pick<RunState, 'steps' | 'exceptions' | 'open
     .map(({ step, change }) => ({
       step,
       outcome: change.outcome,
+      endpoint: change.begun.change.object.endpoint,
       traces: tracesOf(change),
       endsHold: endsHold(change),
     }));
   const found = [
     ...switchedOf(performed, state.opened),
-    ...performed.flatMap(remnantsOf),
+    ...performed.flatMap((one) => remnantsOf(one, state.opened)),
     ...Object.values(state.steps).flatMap((step) => unfinished(step, state.opened?.run ?? 'RUN')),
   ];
   return [
@@ -78,6 +79,7 @@ export function leftTitle(run: { readonly outcome: Outcome }): string {
 interface Performed {
   readonly step: string;
   readonly outcome: ChangeState['outcome'];
+  readonly endpoint: string | undefined;
   readonly traces: Traces;
   readonly endsHold: boolean;
 }
@@ -147,7 +149,7 @@ function clean(value: Json): Json {
   return JSON.parse(text) as Json;
 }
 
-function remnantsOf({ step, outcome, traces }: Performed): Leftover[] {
+function remnantsOf({ step, outcome, endpoint, traces }: Performed, opened: RunState['opened']): Leftover[] {
   const isSure = outcome === 'done' || outcome === 'settled-done';
   return (traces.remnants ?? []).map(({ kind, object, what, ...back }) => ({
     kind,
@@ -155,6 +157,7 @@ function remnantsOf({ step, outcome, traces }: Performed): Leftover[] {
     what: isSure ? what : `${what} (perhaps: its outcome is unknown)`,
     step,
     ...back,
+    ...(back.takeBack !== undefined && { takeBack: inPlace(back.takeBack, endpoint, opened?.target.contexts) }),
   }));
 }
 

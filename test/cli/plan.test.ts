@@ -73,6 +73,7 @@ describe('the plan', () => {
       'Nothing was changed. Incident start 02:50Z, 50m ago.',
       '',
       'BLOCKED   Title of ambiguous: two candidates for claim shop/data-search-0',
+      '          Until that is cleared, only steps that protect data run.',
       'WILL DO   1 Nothing more is lost',
       '          2 Every claim back on its own volume',
       '          3 Back in service',

@@ -9,6 +9,7 @@ const row = {
   made: '2026-03-01T09:12:00Z',
   state: 'has the data',
   because: 'EC2 has the disk, and it was made for this claim before the incident start',
+  claimIsOnIt: true,
 };
 
 test.each([
@@ -19,4 +20,14 @@ test.each([
   expect(lines).toHaveLength(count);
   expect(lines[1]).toContain(`${row.claim}  ${row.volume}`);
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(width);
+});
+
+test.each([80, 200])('it says which claims are not on the volume with their data, at %i columns', (width) => {
+  const rows = [
+    { ...row, claimIsOnIt: false },
+    { ...row, volume: 'vol-0ea639f333f6ae5f0', state: 'new' },
+  ];
+  const text = volumesText(rows, width);
+  expect(text).toMatch(/250a .*no +has the data[^]*e5f0 .*yes +new/);
+  expect(text).toContain(`NOT ON THE VOLUME WITH THE DATA  ${row.claim}.`);
 });

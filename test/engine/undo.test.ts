@@ -48,6 +48,16 @@ describe('undo', () => {
     expect(bench.world.boxes.get('b')?.fields).toEqual({ first: null, second: 'by somebody else' });
   });
 
+  it('of what has to stay so is asked about once on resume, and "go-on" goes on', async () => {
+    const bench = new Bench(runbookOf({ p: { a: { until: 'z' }, m: { gate: { at: 'before', confirm: true } }, z: {} } }));
+    await bench.run({ script: (question) => (question.step === 'm' ? 'no' : 'yes') });
+    await undo(bench, 'a');
+    const script = answers({ hold: 'go-on' });
+    expect(await bench.resume({ script })).toMatchObject({ exit: 'exceptions' });
+    expect(bench.host.questions).toEqual(['a:hold', 'm:confirm']);
+    expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
+  });
+
   it('keeps the proof of the run until something is really undone', async () => {
     const bench = new Bench(runbookOf({ p: { a: { uses: 'toy/bring' } } }));
     await bench.run();

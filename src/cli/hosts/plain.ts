@@ -74,7 +74,7 @@ export function textOf(notice: Notice): string | undefined {
     case 'step.ended':
       return `${at}${text(data['end'])}${text(data['because']) === '' ? '' : `, ${text(data['because'])}`}`;
     case 'step.regressed':
-      return `${at}no longer as it was left: ${text(data['because'])}`;
+      return `${at}was done, and needs ${text(data['because'])}`;
     case 'change.began':
       return `${at}${text(data['what'])}`;
     case 'change.ended':
@@ -88,9 +88,9 @@ export function textOf(notice: Notice): string | undefined {
     case 'check.ended':
       return `${at}check ${data['passed'] === true ? 'passed' : 'FAILED'}: ${text(data['check'])}: ${text(data['because'])}`;
     case 'hold.broken':
-      return `${at}${['NO LONGER HOLDS', text(data['because'])].filter(Boolean).join(': ')}`;
+      return `${at}${['CHANGED SINCE IT WAS DONE', text(data['because'])].filter(Boolean).join(': ')}`;
     case 'hold.restored':
-      return `${at}holds again`;
+      return `${at}done again`;
     case 'question.answered':
       return `${at}answered "${text(data['answer'])}" by ${text(data['by'])}${data['via'] === 'inbox' ? ', from another terminal' : ''}`;
     case 'trouble':

@@ -12,7 +12,7 @@ export function leftText(run: string, state: RunState, look: Look): string {
   const { width } = look;
   const name = shortRun(run);
   const { left, kept } = sortedLeftovers({ leftovers: leftoversOf(state) });
-  const alike = Map.groupBy(left, ({ kind, mind }) => `${kind} ${mind ?? ''}`);
+  const alike = Map.groupBy(left, ({ kind, object, mind }) => `${kind} ${object.split(' ')[0]} ${mind ?? ''}`);
   const isDrill = state.opened?.drill !== undefined;
   const lines = [
     ...headline(`${leftTitle(state).toUpperCase()}  ${titleOf(state)}`, `${isDrill ? 'DRILL' : 'run'} ${name}`, look),
@@ -54,7 +54,7 @@ function groupLines(all: readonly Leftover[], width: number): string[] {
   const what =
     all.length === 1
       ? `${first.object}: ${first.what}`
-      : `${counted(all.length, first.kind)}, the first: ${first.object}: ${first.what}`;
+      : `${counted(all.length, first.kind === 'switch' ? 'setting' : first.kind)}, the first: ${first.object}: ${first.what}`;
   return [
     ...wrapped(`${what}.`, width),
     ...(first.mind === undefined ? [] : wrapped(`${first.mind.charAt(0).toUpperCase()}${first.mind.slice(1)}.`, width)),

@@ -1,4 +1,4 @@
-import { deedsOf } from '../../changes/deeds.ts';
+import { deedsOf, type Deed } from '../../changes/deeds.ts';
 import { consequenceLines } from '../../engine/planning/foreseen.ts';
 import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -80,6 +80,7 @@ function blockedTexts({ missing }: Plan, steps: readonly PlannedStep[]): string[
         (step) => `${step.title}: ${step.because}${step.next?.[0] === undefined ? '' : `. Next: ${step.next[0]}`}`,
       ),
     ),
+    ...(blocked.length === 0 ? [] : ['Until that is cleared, only steps that protect data run.']),
     ...limited(missing.map(({ permission, reason }) => `You may not ${permission}: ${reason}`)),
   ];
 }
@@ -108,7 +109,10 @@ function worstTexts(steps: readonly PlannedStep[]): string[] {
       .filter(({ risk }) => risk !== 'safe')
       .map((deed) => ({ ...deed, text: `${isGated ? 'Asks first: ' : ''}${deed.text}` })),
   );
-  const bad = [...(atOnce ?? []), ...(asked ?? [])];
+  // two steps may plan the same change: only the first one will make it
+  const isAsked = ({ text }: Deed): boolean =>
+    asked?.some((one) => one.text === `Asks first: ${text}`) === true && !isFirstUngated(text, steps);
+  const bad = [...(atOnce ?? []).filter((deed) => !isAsked(deed)), ...(asked ?? [])];
   const followed = consequenceLines(changes).map((line) => `${line.charAt(0).toUpperCase()}${line.slice(1)}`);
   const deletes = bad.some((deed) => deed.deletes);
   const hidden = steps.filter(
@@ -121,6 +125,10 @@ function worstTexts(steps: readonly PlannedStep[]): string[] {
     ...(hidden.length === 0 ? [] : [`drctl cannot see the effects of: ${hidden.map(({ title }) => title).join(', ')}`]),
     ...(deletes || followed.length > 0 ? [] : [harmlessText(steps, bad.length + hidden.length === 0)]),
   ].map((text) => `${text}.`);
+}
+
+function isFirstUngated(text: string, steps: readonly PlannedStep[]): boolean {
+  return steps.find((step) => deedsOf(changesOf(step)).some((deed) => deed.text === text))?.gate === undefined;
 }
 
 /** What cannot be planned yet may delete something, as far as its action can: then only the first steps are known to be harmless. */

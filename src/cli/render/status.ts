@@ -106,7 +106,10 @@ function nowTexts(state: RunState, now: number): string[] {
 }
 
 export function exceptionTexts(state: RunState): string[] {
-  return state.exceptions.map((one) => `${titleOfStep(state, one.step)}: ${one.what} by ${one.by}: ${one.because}`);
+  return state.exceptions.map(
+    (one) =>
+      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'left as it was changed,' : one.what} by ${one.by}: ${one.because}`,
+  );
 }
 
 /** What the run stopped at comes first: that was asked last. What is asked for later comes after it. */

@@ -1,6 +1,7 @@
 import { doneChanges, hasEnded, lostChanges, type RunState, type StepState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { counted } from '../../model/counted.ts';
+import { UNDONE } from '../../model/journal.ts';
 import { section } from './layout.ts';
 
 /**
@@ -29,7 +30,7 @@ export function unfinishedLines(state: RunState, width: number): string[] {
     ...about(
       'DIFFERENT',
       ({ regressed }) => regressed !== undefined,
-      ({ regressed = '' }) => `: no longer as it was left: ${regressed}`,
+      ({ regressed = '' }) => `: ${regressed === UNDONE ? 'undone by drctl undo' : `it needs ${regressed}`}`,
     ),
   ];
 }

@@ -3,6 +3,7 @@ import type { Choice } from '../../model/question.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import { drctlCommand } from '../../model/quote.ts';
 import { shortRun } from '../../model/short-run.ts';
+import { UNDONE } from '../../model/journal.ts';
 import { alone } from '../questions/approvals.ts';
 import { choiceBehind, type Chosen } from '../questions/choose-again.ts';
 import type { Verdict } from '../planning/cover.ts';
@@ -25,7 +26,9 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       changes: verdict.covered ? changesOf(planned) : verdict.changes,
       ...(loop.regressed && { regressed: true }),
     },
-    text: loop.regressed ? regressedText(planned) : movedText(planned, verdict, chosen),
+    text: loop.regressed
+      ? regressedText(planned, context.recorder.state.steps[instance.id]?.regressed)
+      : movedText(planned, verdict, chosen),
     ...(chosen && {
       notes: {
         whenNo:
@@ -59,8 +62,12 @@ const AGAIN: readonly Choice[] = [
   { value: 'no', label: 'change nothing, and pause the run' },
 ];
 
-function regressedText(planned: PlannedStep): string {
-  return `${planned.title}: this was done, and has changed since: by a person, or by a program such as Argo CD. Do it again (${counted(changesOf(planned).length, 'change')})?`;
+function regressedText(planned: PlannedStep, because: string | undefined): string {
+  const why =
+    because === UNDONE
+      ? 'and then undone by drctl undo'
+      : 'and something has changed since. A person or a program, such as Argo CD, has changed or added an object';
+  return `${planned.title}: this was done, ${why}. Do it again (${counted(changesOf(planned).length, 'change')})?`;
 }
 
 function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | undefined): string {

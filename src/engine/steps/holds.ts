@@ -26,6 +26,10 @@ export class Holds {
     this.#givenUp.add(id);
   }
 
+  isGivenUp(id: string): boolean {
+    return this.#givenUp.has(id);
+  }
+
   /** True the first time that it is asked about a text. */
   isNew(text: string): boolean {
     const isKnown = this.#told.has(text);

@@ -25,6 +25,10 @@ export async function runStep(instance: Instance, context: RunContext): Promise<
   const regressed = hasEnded(state) && state?.regressed !== undefined;
   if (hasEnded(state) && !regressed) return 'ended';
   context.holds.endAt(instance.step.id);
+  if (regressed && context.holds.isGivenUp(instance.id)) {
+    await endStep(instance, 'accepted', 'somebody has said to go on without it', context);
+    return 'ended';
+  }
   const begun = regressed ? 'go' : await beginStep(instance, context);
   if (begun !== 'go') return begun;
   const loop = new StepLoop(instance, context);

@@ -1,6 +1,7 @@
 import { counted } from '../../model/counted.ts';
 import { worstRisk, type Change, type Item } from '../../model/change.ts';
 import { DrctlError, isDrctlError } from '../../model/errors.ts';
+import { UNDONE } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { PlannedStep } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
@@ -122,7 +123,7 @@ export async function undoStep(step: string, context: RunContext): Promise<Undon
   await context.recorder.record(
     { type: 'step.ended', step: instance.id, end: complete ? 'done' : 'unverified', because },
     ...(result.done > 0 && context.recorder.state.steps[step]?.end !== undefined
-      ? [{ type: 'step.regressed', step, because: 'undone' } as const]
+      ? [{ type: 'step.regressed', step, because: UNDONE } as const]
       : []),
   );
   if (complete) return { did: result.done, left: plan.left };
