@@ -5,7 +5,7 @@ metadata:
   title: Protect the data after a deletion
   owners: [platform-oncall]
 useWhen: >-
-  Something was deleted, or is being deleted, and nobody knows yet how far it goes. It asks one question and takes
+  Something was deleted, or is being deleted, and nobody knows yet how far it goes. As a rule it asks one question and takes
   half a minute. Each later runbook finds it done. end-protection starts again what it has stopped; volumes stay kept.
 objectives: { rto: 5m }
 testedOn: { kubernetes: ['1.36'] }

@@ -5,12 +5,18 @@ import { isKind, type Thing } from '../consequences/thing.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { GUARDED } from '../model/hold-mark.ts';
 
-/** Whether Kubernetes refuses to delete an object: `drctl run guard` has been there, and its policy is as it was made. */
-export function guardIn(view: ClusterView): (thing: Thing) => boolean {
+/**
+ * Whether Kubernetes refuses to delete an object: `drctl run guard` has been there, and its policy is as it was made. With `perhaps` a policy
+ * that somebody has changed counts too: nothing may rely on it, and it may still hold deletions back.
+ */
+export function guardIn(view: ClusterView, how: 'surely' | 'perhaps' = 'surely'): (thing: Thing) => boolean {
   const isOn = POLICY.every((wanted) =>
     view
       .ofKind(groupOf(wanted.apiVersion), wanted.kind)
-      .some(({ object }) => object.metadata.name === wanted.metadata.name && isAsWanted(object, wanted)),
+      .some(
+        ({ object }) =>
+          object.metadata.name === wanted.metadata.name && (how === 'perhaps' || isAsWanted(object, wanted)),
+      ),
   );
   return ({ object }) => isOn && object.metadata.labels?.[GUARDED] === 'true';
 }

@@ -65,7 +65,9 @@ function copyOf(claim: Thing, seen: Seen): Copy | undefined {
   const made = madeAt(claim, view);
   const all = [
     ...(backup ? [{ by: `Backup ${backup.name}`, at: backup.at, doubt: doubtOf(backup, claim, seen) }] : []),
-    ...marksOf(claim, view).flatMap((mark) => copies.get(mark) ?? []),
+    ...marksOf(claim, view)
+      .flatMap((mark) => copies.get(mark) ?? [])
+      .filter(({ home }) => home !== claim.object.metadata.namespace),
   ];
   return all.filter(({ at, isOfDisk = false }) => isOfDisk || at >= made).toSorted((a, b) => b.at - a.at)[0];
 }
@@ -114,7 +116,15 @@ function namesOf(claims: readonly Thing[]): string {
 function whyNot(claim: Thing, { backups, view, snapshots }: Seen): string {
   const { namespace = '', name } = claim.object.metadata;
   const newest = backups.find((one) => concerns(one, namespace));
-  if (!newest) return 'No backup is known here that would outlive it.';
+  if (!newest) {
+    const isTried = view
+      .ofKind('postgresql.cnpg.io', 'Backup')
+      .some(({ object }) => object.metadata.namespace === namespace);
+    const why = isTried
+      ? ' One of CloudNativePG counts only if it has completed, and is stored outside the namespace.'
+      : '';
+    return `No backup of claim ${name} is known here that would outlive the namespace.${why}`;
+  }
   const its = `The newest backup of ${namespace}, ${newest.name},`;
   if (newest.isForeign) return `${its} was not made on this cluster, and may have the data of another one.`;
   if (newest.disks === 0) return `${its} has no copy of any disk.`;

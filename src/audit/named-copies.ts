@@ -15,6 +15,8 @@ export interface Copy {
   readonly isOfDisk?: boolean;
   /** Why it may not have this disk, or may not outlive it; a sentence. */
   readonly doubt?: string | undefined;
+  /** The namespace in which its storage runs: it goes with that. */
+  readonly home?: string | undefined;
 }
 
 /** A kind whose objects are copies, and say of what. */
@@ -24,6 +26,8 @@ interface CopyKind {
   /** Undefined where it has not ended well, or goes with its namespace. */
   readonly at: (copy: KubeObject, view: ClusterView) => number | undefined;
   readonly doubt?: (copy: KubeObject, view: ClusterView) => string | undefined;
+  /** Of its storage, where a claim of any namespace may be copied there. */
+  readonly url?: (copy: KubeObject) => string | undefined;
   /** One of the marks by which a claim is known: see `marksOf`. */
   readonly of: (copy: KubeObject) => string | undefined;
 }
@@ -78,13 +82,20 @@ const KINDS: readonly CopyKind[] = [
     kind: 'Backup',
     at: (backup) =>
       textAt(backup, 'status', 'state') === 'Completed' ? timeAt(backup, 'status', 'snapshotCreatedAt') : undefined,
+    url: shareOf,
     of: (backup) => `disk ${textAt(backup, 'status', 'volumeName')}`,
   },
 ];
 
+/** The file server of a backup by Longhorn. The address of an S3 storage is in a Secret. */
+export function shareOf(backup: KubeObject): string | undefined {
+  const url = textAt(backup, 'status', 'url') ?? '';
+  return /^(?:nfs|cifs):/.test(url) ? url : undefined;
+}
+
 /** By the mark of what they are of. */
 export function namedCopiesIn(view: ClusterView): ReadonlyMap<string, readonly Copy[]> {
-  const copies = KINDS.flatMap(({ group, kind, at, of, doubt }) =>
+  const copies = KINDS.flatMap(({ group, kind, at, of, doubt, url }) =>
     view.ofKind(group, kind).flatMap(({ object }) => {
       const [mark, time] = [of(object), at(object, view)];
       return mark === undefined || time === undefined
@@ -96,6 +107,7 @@ export function namedCopiesIn(view: ClusterView): ReadonlyMap<string, readonly C
               at: time,
               isOfDisk: mark.startsWith('disk '),
               doubt: doubt?.(object, view),
+              home: homeOf(url?.(object), view)?.namespace,
             },
           ];
     }),

@@ -30,7 +30,7 @@ const DEPLOYERS = new Set(['argoproj.io/Application', 'kustomize.toolkit.fluxcd.
 
 /** What would go without the guard, less what goes in spite of it: of that the rule `leaving` tells. */
 export function postponedIn(view: ClusterView): Postponed[] {
-  const isGuarded = guardIn(view);
+  const isGuarded = guardIn(view, 'perhaps');
   if (!view.all().some(isGuarded)) return [];
   const guarded = besideGuard(CONSEQUENCE_RULES, isGuarded);
   const begun = view

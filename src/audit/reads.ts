@@ -36,6 +36,12 @@ export const READS: readonly AuditRead[] = [
   { versions: ['apps/v1'], kind: 'Deployment', tells: AGAIN },
   { versions: ['apps/v1'], kind: 'DaemonSet', tells: JANITOR, isExtra: true },
   { versions: ['v1'], kind: 'Pod', tells: JANITOR, isExtra: true, isWanted: isLoneCleaner },
+  {
+    versions: ['source.toolkit.fluxcd.io/v1', 'source.toolkit.fluxcd.io/v1beta2'],
+    kind: 'HelmRepository',
+    tells: CIRCLE,
+    isExtra: true,
+  },
   { versions: ['v1'], kind: 'Service', tells: CIRCLE, isExtra: true },
   ...ROUTE_KINDS.map(({ versions, kind }) => ({
     versions,

@@ -87,7 +87,13 @@ function job(image: string): unknown {
     args: [...args, '--state', '/tmp/drctl'],
     volumeMounts: [{ name: 'config', mountPath: '/config' }],
     resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory: '1Gi' } },
-    securityContext: { allowPrivilegeEscalation: false, runAsNonRoot: true, runAsUser: 1000 },
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      runAsNonRoot: true,
+      runAsUser: 1000,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
   };
   const spec = {
     serviceAccountName: NAME,

@@ -92,7 +92,8 @@ export function unknownTarget(name: string, known: readonly string[]): DrctlErro
     'user',
     `there is no target "${name}"${near === undefined ? '' : `; did you mean "${near}"?`}`,
     {
-      nextSteps: known.length === 0 ? ['drctl target add', 'drctl sandbox start'] : [`known: ${known.join(', ')}`],
+      nextSteps:
+        known.length === 0 ? ['drctl target add --help', 'drctl sandbox start'] : [`known: ${known.join(', ')}`],
     },
   );
 }

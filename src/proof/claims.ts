@@ -122,6 +122,11 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     return { state: 'bad', text: `Claim ${name}: ${astray}`, look: `kubectl get pv ${pv.name} -o yaml` };
   if (!isYoung(disk.createTime, at)) return { state: 'ok', text: OLD };
   const isCopy = disk.snapshotId !== undefined && !at.copies.has(disk.id);
+  const isTied = [source, owner, claim.restoredBy].some((one) => one !== undefined) || at.chosen.has(name);
+  if (isCopy && !isTied && !at.waiting.has(claim.name)) {
+    const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}. Nothing says that this is a snapshot of this claim. Look into it. If it is right: --choose ${name}=${id}`;
+    return { state: 'unseen', text, look: `aws ec2 describe-snapshots --snapshot-ids ${disk.snapshotId ?? ''}` };
+  }
   if (isCopy || isFilled(claim, at.files, disk.createTime)) return restoredFinding(claim, at);
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   if (at.since === undefined) return withoutTime(claim, id, disk.createTime, at);

@@ -35,7 +35,7 @@ describe('what the deletion of a namespace would destroy', () => {
       {
         id: 'deletion shop',
         severity: 'data',
-        text: 'Deleting namespace shop would destroy 1 of its 2 disks. No backup is known here that would outlive it.',
+        text: 'Deleting namespace shop would destroy 1 of its 2 disks. No backup of claim data-db-0 is known here that would outlive the namespace.',
       },
     ]);
     expect(looked).toEqual({ namespaces: 1, claims: 2 });

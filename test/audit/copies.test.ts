@@ -6,39 +6,7 @@ import { application, listed } from '../consequences/application.ts';
 import { make } from '../consequences/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
 import { disk as ec2Volume } from '../proof/shop.ts';
-
-const NOW = '2026-11-20T12:00:00Z';
-const TODAY = '2026-11-20T02:00:00Z';
-const EBS = 'ebs.csi.aws.com';
-const location = make('velero.io/v1 BackupStorageLocation velero/default', { status: { phase: 'Available' } });
-const places = ['shop', 'wiki', 'minio'].map((name) => make(`v1 Namespace ${name}`));
-
-const PROVISIONED = { 'pv.kubernetes.io/provisioned-by': 'nfs-provisioner' };
-
-/** A claim `shop/db` and its volume, which goes with it. `source` is a CSI driver, or the name of another kind of volume. */
-function disk(path: string, source = EBS, more: Parameters<typeof make>[1] = {}): KubeObject[] {
-  const volumeName = `pv-${path.replace('/', '-')}`;
-  const from: JsonObject = source.includes('.')
-    ? { csi: { driver: source, volumeHandle: volumeName } }
-    : { [source]: {} };
-  return [
-    make(`v1 PersistentVolumeClaim ${path}`, { ...more, spec: { volumeName } }),
-    make(`v1 PersistentVolume ${volumeName}`, {
-      annotations: PROVISIONED,
-      spec: { persistentVolumeReclaimPolicy: 'Delete', ...from },
-    }),
-  ];
-}
-
-const backup = (name: string, includedNamespaces: string[], status: JsonObject, spec: JsonObject = {}): KubeObject =>
-  make(`velero.io/v1 Backup velero/${name}`, {
-    spec: { includedNamespaces, ...spec },
-    status: { phase: 'Completed', startTimestamp: TODAY, ...status },
-  });
-const csi = (count: number, tried = count) => ({
-  csiVolumeSnapshotsAttempted: tried,
-  csiVolumeSnapshotsCompleted: count,
-});
+import { backup, csi, disk, EBS, location, NOW, places, TODAY } from './backed-up.ts';
 
 async function dangersIn(...objects: KubeObject[]): Promise<string[]> {
   const { weaknesses } = await audit(stillWorld({ objects: [...places, location, ...objects], now: NOW }));
@@ -347,58 +315,5 @@ it('counts no claim that an Application has on another cluster', async () => {
   expect((await audit(stillWorld({ objects: [...places, far], now: NOW }))).looked).toEqual({
     namespaces: 3,
     claims: 0,
-  });
-});
-
-describe('where the address of a backup leads', () => {
-  const HOST = 's3.example.com';
-  const selector = { app: 'minio' };
-  const service = (spec: JsonObject, more: Parameters<typeof make>[1] = {}): KubeObject =>
-    make('v1 Service minio/s3', { spec, ...more });
-  const balanced = (at: JsonObject) => service({ selector }, { status: { loadBalancer: { ingress: [at] } } });
-  const paths = [{ backend: { service: { name: 's3' } } }];
-  const ingress = make('networking.k8s.io/v1 Ingress minio/s3', { spec: { rules: [{ host: HOST, http: { paths } }] } });
-  const minio = make('apps/v1 Deployment minio/minio', {
-    labels: { 'app.kubernetes.io/managed-by': 'Helm' },
-    spec: { template: { spec: { containers: [{ image: 'quay.io/minio/minio:latest' }] } } },
-  });
-  const INSIDE = ['data deletion', 'warning circle'];
-
-  it.each<[string, string, KubeObject[], string[]]>([
-    ['to the address of a load balancer', '192.168.1.240:9000', [balanced({ ip: '192.168.1.240' })], INSIDE],
-    ['to the name of a load balancer', HOST, [balanced({ hostname: HOST })], INSIDE],
-    [
-      'to a name of external-dns',
-      HOST,
-      [service({ selector }, { annotations: { 'external-dns.alpha.kubernetes.io/hostname': `${HOST}.` } })],
-      INSIDE,
-    ],
-    [
-      'through Traefik',
-      HOST,
-      [make('traefik.io/v1alpha1 IngressRoute minio/s3', { spec: { routes: [{ match: `Host(\`${HOST}\`)` }] } })],
-      INSIDE,
-    ],
-    ['through a Route', HOST, [make('route.openshift.io/v1 Route minio/s3', { spec: { host: HOST } })], INSIDE],
-    [
-      'through a route of another namespace',
-      HOST,
-      [
-        make('gateway.networking.k8s.io/v1 HTTPRoute wiki/s3', {
-          spec: { hostnames: [HOST], rules: [{ backendRefs: [{ name: 's3', namespace: 'minio' }] }] },
-        }),
-      ],
-      INSIDE,
-    ],
-    ['out, by an ExternalName', 's3.minio.svc', [service({ externalName: 's3.amazonaws.com' })], []],
-    ['out, through an Ingress and a Service without pods', HOST, [ingress, service({})], []],
-    ['nobody knows where, and the namespace runs a storage', '10.0.0.7:30900', [minio], ['warning deletion']],
-    ['to a provider, though the namespace runs a storage', 's3.eu-central-1.amazonaws.com', [minio], []],
-  ])('%s', async (_, host, more, found) => {
-    const spec = { config: { s3Url: `https://${host}` } };
-    const storage = make('velero.io/v1 BackupStorageLocation velero/default', { spec });
-    const objects = [...places, storage, ...more, ...disk('minio/export'), backup('all', [], csi(1))];
-    const { weaknesses } = await audit(stillWorld({ objects, now: NOW }));
-    expect(weaknesses.map(({ id, severity }) => `${severity} ${id.split(' ')[0]}`)).toEqual(found);
   });
 });

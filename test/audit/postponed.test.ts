@@ -45,6 +45,12 @@ describe('what goes on the day on which the guard is removed', () => {
     ]);
   });
 
+  it('also where somebody has changed the guard: it may still refuse', async () => {
+    const changed = POLICY.map((one) => ({ ...one, spec: { ...(one['spec'] as JsonObject), matchResources: {} } }));
+    const objects = [shop, ...changed, leaving(application('shop', DATA)), ...data];
+    expect((await audit(stillWorld({ objects }))).weaknesses.map(({ id }) => id)).toContain('postponed shop');
+  });
+
   it('a claim that has left Git, and that Argo CD may not prune: it is to be marked', async () => {
     const pruning = application('shop', { ...DATA, requiresPruning: true });
     expect(await postponedIn(pruning, ...data)).toMatchObject([

@@ -52,7 +52,7 @@ it('a finding about a volume with policy Delete also says what to change in Git'
 
 it.each([
   ['Argo CD', argo, 'Application shop sets the policy'],
-  ['kubectl', { annotations: manifest('Delete') }, 'kubectl apply sets the policy'],
+  ['kubectl', { annotations: manifest('Delete') }, '"kubectl apply" sets the policy'],
   ['Flux, whose manifest nobody sees here', flux, 'Kustomization flux/shop may set the policy'],
   ['Helm', { annotations: { 'meta.helm.sh/release-name': 'shop' } }, 'Helm release shop may set the policy'],
 ])(

@@ -78,7 +78,7 @@ describe('the plan', () => {
       '          2 Every claim back on its own volume',
       '          3 Back in service',
       'WORST     Stops (replicas → 0): Deployment web (3).',
-      '          Deletes nothing.',
+      '          Deletes nothing, apart from what is blocked.',
       'ASKS YOU  About 3 times: 2 yes or no, 1 name to type.',
       'LATER     1 of 6 steps are planned later. Their stops or deletions ask first.',
     ]);

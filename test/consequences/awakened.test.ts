@@ -41,5 +41,5 @@ test('a program begins to run once what its pod waits for is made, and does all 
 test('one that runs already does nothing new, nor does one that waits for something else', async () => {
   expect(await after('v1 ServiceAccount argocd/argocd', 1)).toEqual([]);
   expect(await after('v1 ServiceAccount argocd/other', 0)).toEqual([]);
-  expect(await after('v1 ServiceAccount shop/argocd', 0)).toEqual([]);
+  expect(await after('v1 ServiceAccount blog/argocd', 0)).toEqual([]);
 });

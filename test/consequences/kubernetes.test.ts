@@ -253,6 +253,11 @@ describe('an object that lets somebody in', () => {
       opened({ ...make('rbac.authorization.k8s.io/v1 ClusterRole role'), rules: may(verb) }),
     );
     expect(roles).toEqual([0, 1, 1, 1]);
+    const all = (resource: string) => ({
+      ...make('rbac.authorization.k8s.io/v1 ClusterRole role'),
+      rules: [{ apiGroups: ['rbac.authorization.k8s.io', ''], resources: [resource], verbs: ['*'] }],
+    });
+    expect(['clusterroles', 'users', 'pods'].map((resource) => opened(all(resource)))).toEqual([2, 1, 0]);
     expect(opened(make('v1 ConfigMap kube-system/aws-auth'))).toBe(1);
     expect(opened(make('v1 ConfigMap shop/aws-auth'))).toBe(0);
   });

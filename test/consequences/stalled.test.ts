@@ -30,6 +30,9 @@ describe.each([
   'v1 PersistentVolumeClaim',
   'apps/v1 StatefulSet',
   'apps/v1 Deployment',
+  'v1 Service',
+  'rbac.authorization.k8s.io/v1 Role',
+  'external-secrets.io/v1 ExternalSecret',
 ])('a new %s', (kind) => {
   const making = (namespace = 'shop') => applying(make(`${kind} ${namespace}/new`), true);
 
@@ -113,4 +116,65 @@ test('a backup that is pointed at another storage location may be deleted there'
   expect(after([backup], patching(backup, { spec: { storageLocation: 'primary' } }))).toEqual([
     'Backup velero/old: lost',
   ]);
+});
+
+test.each([
+  'storage.k8s.io/v1 StorageClass',
+  'v1 PersistentVolume',
+  'scheduling.k8s.io/v1 PriorityClass',
+  'apiextensions.k8s.io/v1 CustomResourceDefinition',
+])('a new %s may be what a pod of any namespace waits for', (kind) => {
+  const making = applying(make(`${kind} new`), true);
+  expect(after(terminating('Delete'), making)).toEqual(asks('uploads'));
+  expect(after(terminating('Retain'), making)).toEqual([]);
+});
+
+test('a quota that is raised may let a rollout go on; what protects does not ask', () => {
+  const quota = make('v1 ResourceQuota shop/all', { spec: { hard: { pods: '1' } } });
+  const objects = [quota, ...terminating('Delete')];
+  expect(after(objects, patching(quota, { spec: { hard: { pods: '9' } } }))).toContain(asks('uploads')[0]);
+  expect(after(objects, applying(make('snapshot.storage.k8s.io/v1 VolumeSnapshot shop/now'), true))).toEqual([]);
+});
+
+test.each([
+  ['Delete', 'uploads', 1],
+  ['Retain', 'uploads', 0],
+  ['Delete', 'other', 0],
+])(
+  'a stop ends the last user of a volume with policy %s, whose claim %s was removed by force',
+  (policy, name, count) => {
+    const volume = make('v1 PersistentVolume left', {
+      spec: { persistentVolumeReclaimPolicy: policy, claimRef: { namespace: 'shop', name } },
+      status: { phase: 'Released' },
+    });
+    const volumes = [{ name: 'files', persistentVolumeClaim: { claimName: 'uploads' } }];
+    const web = make('apps/v1 Deployment shop/web', { spec: { replicas: 1, template: { spec: { volumes } } } });
+    expect(after([volume, web], patching(web, { spec: { replicas: 0 } }))).toEqual(
+      ['PersistentVolume left: lost, maybe'].slice(0, count),
+    );
+  },
+);
+
+test.each([
+  [prune, 'Delete', asks('uploads')],
+  [prune, 'Retain', []],
+  [{}, 'Delete', []],
+] as const)('a definition may let a failing sync prune: %o, policy %s', (syncPolicy, policy, found) => {
+  const resources = [listed('PersistentVolumeClaim', 'uploads', { requiresPruning: true })];
+  const objects = [application({ spec: { syncPolicy }, resources }), ...claimed('uploads', policy)];
+  const definition = make('apiextensions.k8s.io/v1 CustomResourceDefinition widgets.example.com');
+  expect(after(objects, applying(definition, true))).toEqual(found);
+});
+
+test('a sync may replace a claim that differs from its source', () => {
+  const resources = [listed('PersistentVolumeClaim', 'uploads', { status: 'OutOfSync' })];
+  const off = application({ spec: { syncPolicy: {} }, resources });
+  const starting = patching(off, { spec: { syncPolicy: prune } });
+  expect(after([off, ...claimed('uploads', 'Delete')], starting)).toEqual(asks('uploads'));
+  expect(after([off, ...claimed('uploads', 'Retain')], starting)).toEqual([]);
+});
+
+test('a backup that is given another phase may be made anew', () => {
+  const backup = make('velero.io/v1 Backup velero/old', { status: { phase: 'Completed' } });
+  expect(after([backup], patching(backup, { status: { phase: 'New' } }))).toEqual(['Backup velero/old: lost']);
 });

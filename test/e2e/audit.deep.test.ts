@@ -49,7 +49,7 @@ test('from a kubeconfig alone: which contexts there are, what a deletion would d
   const look = ['audit', '--kubeconfig', kubeconfig, '--context', 'sandbox-viewer'];
   const found = await place.run(look);
   assertCode(found, 1);
-  expect(found.stdout).toContain('Deleting namespace wiki would destroy 1 of its 1 disk');
+  expect(found.stdout).toContain('Deleting namespace wiki would destroy its only disk');
 
   const admin = await adminOf(place);
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };

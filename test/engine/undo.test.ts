@@ -49,10 +49,12 @@ describe('undo', () => {
   });
 
   it('of what has to stay so is asked about once on resume, and "go-on" goes on', async () => {
-    const bench = new Bench(runbookOf({ p: { a: { until: 'z' }, m: { gate: { at: 'before', confirm: true } }, z: {} } }));
+    const bench = new Bench(
+      runbookOf({ p: { a: { until: 'z' }, m: { gate: { at: 'before', confirm: true } }, z: {} } }),
+    );
     await bench.run({ script: (question) => (question.step === 'm' ? 'no' : 'yes') });
     await undo(bench, 'a');
-    const script = answers({ hold: 'go-on' });
+    const script = answers({ hold: 'go-on: wanted so' });
     expect(await bench.resume({ script })).toMatchObject({ exit: 'exceptions' });
     expect(bench.host.questions).toEqual(['a:hold', 'm:confirm']);
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });

@@ -19,6 +19,7 @@ import {
   volume,
   workload,
   wrongIn,
+  OWN_TAGS,
 } from './shop.ts';
 
 describe('the last look', () => {
@@ -51,7 +52,7 @@ describe('the last look', () => {
     ];
     const volumes = [disk('vol-0', { createTime: AFTER })];
     const worlds = [
-      { ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1' })] },
+      { ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1', tags: OWN_TAGS })] },
       { ...WELL, objects: [filled, volume, files, ...known], volumes },
     ];
     // the backup has expired: nobody knows what it held

@@ -54,3 +54,9 @@ export const SHOP = { 'kubernetes.io/created-for/pvc/namespace': 'shop' };
 
 export const wrongIn = (findings: readonly Finding[]): string[] =>
   findings.filter(({ state }) => state !== 'ok').map(({ state, text }) => `${state}: ${text}`);
+
+/** Of a disk or snapshot that was made for the claim. */
+export const OWN_TAGS = {
+  'kubernetes.io/created-for/pvc/namespace': 'shop',
+  'kubernetes.io/created-for/pvc/name': 'data-db-0',
+};

@@ -4,7 +4,7 @@ import { workloadIn } from '../../src/proof/ground.ts';
 import { meantBy, workloadFindings, workloadOf } from '../../src/proof/workloads.ts';
 import { lostIn } from '../../src/report/lost.ts';
 import { claimObject, pvObject } from '../inventory/objects.ts';
-import { AFTER, BEFORE, claim, disk, look, SINCE, tagsOf, volume, WELL, workload, wrongIn } from './shop.ts';
+import { AFTER, BEFORE, claim, disk, look, SINCE, tagsOf, volume, WELL, workload, wrongIn, OWN_TAGS } from './shop.ts';
 
 const wrongWith = async (...objects: KubeObject[]) =>
   wrongIn(await look({ objects, volumes: [disk('vol-0'), disk('vol-1')] }));
@@ -54,7 +54,7 @@ it('doubts a workload without replicas whose manifest leaves their number to an 
 });
 
 it('tells as lost what was written after the snapshot from which somebody made a volume by hand', async () => {
-  const taken = { id: 'snap-1', volumeId: 'vol-gone', state: 'completed', startTime: BEFORE, tags: {} };
+  const taken = { id: 'snap-1', volumeId: 'vol-gone', state: 'completed', startTime: BEFORE, tags: OWN_TAGS };
   const volumes = [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1' })];
   const findings = await look({ ...WELL, volumes, snapshots: [taken] });
   const state = { steps: {}, exceptions: [], proof: { at: AFTER, findings } };
@@ -74,4 +74,12 @@ it('names a disk from a snapshot without tags whose volume is of another claim',
 it('names a volume that says another zone than its disk is in', async () => {
   const found = wrongIn(await look({ ...WELL, volumes: [disk('vol-0', { zone: 'eu-west-1b' })] }));
   expect(found).toEqual([expect.stringContaining('says zone eu-west-1a')]);
+});
+
+it('does not call a volume restored whose snapshot nothing ties to the claim', async () => {
+  const taken = { id: 'snap-1', volumeId: 'vol-gone', state: 'completed', startTime: BEFORE, tags: {} };
+  const volumes = [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1' })];
+  expect(wrongIn(await look({ ...WELL, volumes, snapshots: [taken] }))).toEqual([
+    expect.stringMatching(/^unseen: .*--choose shop\/data-db-0=vol-0/),
+  ]);
 });

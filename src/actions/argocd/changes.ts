@@ -57,6 +57,20 @@ export function endOperation(one: ApplicationFacts, endpoint: At): Change {
   });
 }
 
+/** No controller runs that would begin it, and so none would end it. Whoever starts one would start this sync too. */
+export function dropOperation(one: ApplicationFacts, endpoint: At): Change {
+  return patchObject({
+    object: applicationRef(one, endpoint),
+    type: 'merge',
+    patch: { metadata: { uid: one.uid }, operation: null },
+    before: { operation: one.operation ?? null },
+    after: { operation: null },
+    risk: 'safe',
+    final: true,
+    because: 'it would run, and may prune, as soon as the controller is started',
+  });
+}
+
 /** An Application that is being deleted deletes all it has, until its finalizer is gone: then it leaves it where it is. */
 export function keepResources(one: ApplicationFacts, endpoint: At): Change {
   const kept = one.finalizers.filter((finalizer) => !isCascading(finalizer));

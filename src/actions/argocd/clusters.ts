@@ -43,6 +43,7 @@ export function judgeOf(
   return (one) => {
     if (isOwn(one)) return 'own';
     if (isInCluster(one) || isOtherEks(one, cluster)) return 'other';
+    if (mayLeadHome(one)) return 'unknown';
     return told[one.name === undefined ? 'server' : 'name'] && !marked.has(clusterLabelOf(one)) ? 'other' : 'unknown';
   };
 }
@@ -56,6 +57,13 @@ export function clusterGuard(destination: Destination): Guard {
 function isInCluster({ server, name }: Destination): boolean {
   if (name !== undefined) return name === 'in-cluster';
   return server === undefined || IN_CLUSTER.test(plain(server));
+}
+
+/** From inside, the API server is also the first address of the range of Services, or a short name, or on the machine itself. */
+function mayLeadHome({ server = '' }: Destination): boolean {
+  return /^https:\/\/(?:(?:10|172|100|192)\.\d+\.\d+\.1|kubernetes(?:\.default\.svc\..+)?|(?:localhost|127\.0\.0\.1):6443)$/.test(
+    plain(server),
+  );
 }
 
 /** `argocd cluster add` names a cluster of EKS by its ARN, and Argo CD as a service of EKS takes the ARN for its server. */

@@ -12,6 +12,7 @@ import { joinHold } from '../holding.ts';
 import {
   applicationRef,
   controllerRef,
+  dropOperation,
   endOperation,
   forgetLook,
   keepResources,
@@ -238,6 +239,7 @@ function applicationItem(
     ...urgent,
     ...(one.acts ? [takeAutomation(one, situation)] : []),
     ...(isRunning(one) ? [endOperation(one, endpoint)] : []),
+    ...(isQueued(one) && !controllerRuns ? [dropOperation(one, endpoint)] : []),
   ];
   if (changes.length > 0)
     return {
@@ -262,6 +264,10 @@ function isRunning({ hasOperation, phase }: ApplicationFacts): boolean {
   return hasOperation && phase === 'Running';
 }
 
+function isQueued({ hasOperation, phase }: ApplicationFacts): boolean {
+  return hasOperation && phase !== 'Running' && phase !== 'Terminating';
+}
+
 function waitFor(one: ApplicationFacts): string | undefined {
   if (one.hasOperation) {
     const window = one.message?.includes('sync window') === true;
@@ -278,6 +284,7 @@ function waitFor(one: ApplicationFacts): string | undefined {
 function whyActive(one: ApplicationFacts, all: readonly ApplicationFacts[]): string {
   if (one.terminating && one.cascades) return 'it is being deleted, and takes everything it has along';
   if (isRunning(one)) return 'a sync is running';
+  if (isQueued(one) && !one.acts) return 'a sync waits for the controller';
   if (!one.acts) return 'it is stopped already, and would not stay so';
   const elsewhere = all.filter(({ parents, cluster }) => cluster !== 'own' && parents.includes(one.name));
   const also =

@@ -82,7 +82,7 @@ export function othersLeft({ all }: ArgoSurvey): string | undefined {
   const labels = [...new Set(others.map(({ to }) => clusterLabelOf(to)))].toSorted();
   if (labels.length === 0) return undefined;
   const more = labels.length > 3 ? ` and ${labels.length - 3} more` : '';
-  return `Sync stays on for ${counted(others.length, 'Application')} of other clusters: ${labels.slice(0, 3).join(', ')}${more}`;
+  return `Sync stays on for ${counted(others.length, 'Application')} of other clusters, as far as their addresses tell: ${labels.slice(0, 3).join(', ')}${more}`;
 }
 
 /** The disaster may have been that a set lost its entry for this cluster. After a revert it makes the Application again. */

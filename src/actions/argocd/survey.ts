@@ -61,6 +61,7 @@ export interface ApplicationFacts {
   readonly prunes: boolean;
   /** A sync that a freeze must not run beside. */
   readonly hasOperation: boolean;
+  readonly operation?: JsonObject;
   readonly phase?: string;
   readonly message?: string;
   /** Who has asked for a sync since it was frozen, and when. */
@@ -245,6 +246,7 @@ function factsOf(
   const { metadata } = object;
   const to = targetOf(object);
   const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
+  const operation = fieldOf(object, 'operation');
   const finalizers = metadata.finalizers ?? [];
   const annotations = metadata.annotations ?? {};
   const frozen = annotations[FROZEN];
@@ -265,7 +267,8 @@ function factsOf(
     ...(isJsonObject(automated) && { automated }),
     acts: isJsonObject(automated) && automated['enabled'] !== false,
     prunes: isJsonObject(automated) && automated['prune'] === true,
-    hasOperation: isInTheWay(fieldOf(object, 'operation')),
+    hasOperation: isInTheWay(operation),
+    ...(isJsonObject(operation) && { operation }),
     ...(phase !== undefined && { phase }),
     ...(message !== undefined && { message }),
     ...syncSinceFreeze(object),

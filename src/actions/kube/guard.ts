@@ -134,7 +134,14 @@ function plan({ namespace }: Input, { policy, marked, written, only, now }: Seen
   if (other) {
     const label = `${other.kind} ${other.metadata.name}`;
     const because = `${label} is not as drctl makes it: somebody changed it, or another version made it`;
-    return { effect: 'blocked', because, next: [`look at it, then: kubectl delete ${label.toLowerCase()}`] };
+    return {
+      effect: 'blocked',
+      because,
+      next: [
+        `see what differs, and set it back: kubectl edit ${label.toLowerCase()}`,
+        `or remove it, and run this again. It may hold deletions back that go on at once. ${REMOVAL}`,
+      ],
+    };
   }
   const rules = POLICY.filter((_, index) => !policy[index]).map((manifest): Item => ({
     key: `${manifest.kind} ${manifest.metadata.name}`,

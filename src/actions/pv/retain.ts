@@ -188,7 +188,7 @@ function writtenBackText(volumes: readonly PvFacts[]): string | undefined {
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${counted(found.length - 1, 'more volume')}`;
   const may = first.policy === undefined ? 'may set' : 'sets';
-  return `${first.by} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again: write persistentVolumeReclaimPolicy: Retain into its manifest`;
+  return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again: write persistentVolumeReclaimPolicy: Retain into its manifest`;
 }
 
 function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: string | undefined): Planned {

@@ -1,12 +1,15 @@
 import { numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { Planned } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
+import { mindOf } from '../minds.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
 interface Looked {
   /** What had to be there afterwards, and what of it is not. */
   readonly expect: readonly object[];
   readonly missing: readonly string[];
+  /** What of it is there, and no restore has made. */
+  readonly others: readonly string[];
   readonly claims: readonly RestoredClaim[];
   readonly veleroNamespace: string;
   /** Milliseconds since 1970, by the clock of the API server. */
@@ -19,7 +22,10 @@ const IDLE_AFTER = 10_000;
 const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation']);
 
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
-export function outcomeOf(restore: KubeObject, { missing, claims, expect, veleroNamespace, now }: Looked): Planned {
+export function outcomeOf(
+  restore: KubeObject,
+  { missing, others, claims, expect, veleroNamespace, now }: Looked,
+): Planned {
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
   const key = `Restore ${name}`;
@@ -50,7 +56,7 @@ export function outcomeOf(restore: KubeObject, { missing, claims, expect, velero
     return {
       effect: 'satisfied',
       because: `restore ${name} is ${phase}, and all ${expect.length} expected objects are there`,
-      ...keptAsTheyWere(claims),
+      ...keptAsTheyWere(claims, others),
     };
   if (phase === 'Completed') {
     const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet)`;
@@ -75,9 +81,15 @@ function withoutData(claims: readonly RestoredClaim[], state: RestoredClaim['sta
   return names.length === 0 ? [] : [`${names.join(', ')} ${what}`];
 }
 
-/** Velero leaves a claim alone that is there. */
-function keptAsTheyWere(claims: readonly RestoredClaim[]): { readonly mind?: string } {
+/** Velero leaves an object alone that is there. */
+function keptAsTheyWere(claims: readonly RestoredClaim[], others: readonly string[]): { readonly mind?: string } {
   const names = claims.filter(({ state }) => state === 'older').map(({ name }) => name);
-  if (names.length === 0) return {};
-  return { mind: `${names.join(', ')} was there before the disaster: no data of the backup came into it` };
+  return mindOf(
+    names.length === 0
+      ? undefined
+      : `${names.join(', ')} was there before the disaster: no data of the backup came into it`,
+    others.length === 0
+      ? undefined
+      : `Velero did not restore ${others.join(', ')}, because that was there already. It may differ from the backup`,
+  );
 }

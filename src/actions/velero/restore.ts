@@ -84,6 +84,8 @@ interface Seen {
   readonly schedules: readonly ScheduleHome[];
   readonly restore?: KubeObject;
   readonly missing: readonly string[];
+  /** Those that are there, and that no restore has made. */
+  readonly others: readonly string[];
   /** Where their data is to come back. */
   readonly claims: readonly RestoredClaim[];
   /** Volumes of the namespace that survive, with their data. */
@@ -172,6 +174,11 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
     ),
     ...(restore && { restore }),
     missing: given.expect.flatMap(({ kind, name }, index) => (expected[index] ? [] : [`${kind} ${name}`])),
+    others: expected.flatMap((one) =>
+      one && one.kind !== 'PersistentVolumeClaim' && one.metadata.labels?.['velero.io/restore-name'] === undefined
+        ? `${one.kind} ${one.metadata.name}`
+        : [],
+    ),
     survivors: brings ? await survivorsOf(ofNamespace, world, situation) : [],
     loose: strays.filter(({ pv }) => !pv),
     claims: brings

@@ -3,6 +3,7 @@ import { nameOf } from '../../consequences/thing.ts';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
+import { shareOf } from '../named-copies.ts';
 import type { AuditRule } from '../rule.ts';
 import type { Seen } from '../seen.ts';
 import { homeOf, hostOf, type Home } from '../served.ts';
@@ -61,7 +62,7 @@ function needsOf({ view }: Seen): Need[] {
     const all = [textAt(one.object, 'spec', 'source', 'repoURL'), ...listAt(one.object, 'spec', 'sources').map((source) => textAt(source, 'repoURL'))]; // prettier-ignore
     return all.flatMap((url) => needOf(hostOf(url), 'sources', one));
   });
-  const flux = ['GitRepository', 'OCIRepository', 'Bucket']
+  const flux = ['GitRepository', 'OCIRepository', 'Bucket', 'HelmRepository']
     .flatMap((kind) => view.ofKind('source.toolkit.fluxcd.io', kind))
     .flatMap((one) => needOf(hostOf(textAt(one.object, 'spec', 'url') ?? textAt(one.object, 'spec', 'endpoint')), 'sources', one)); // prettier-ignore
   const login = view.ofKind('', 'ConfigMap').flatMap((one) => {
@@ -77,7 +78,10 @@ function needsOf({ view }: Seen): Need[] {
   ].flatMap(([one, ...path]) =>
     needOf(hostOf(textAt(one.object, ...path), one.object.metadata.namespace), 'backups', one),
   );
-  return [...images, ...sources, ...flux, ...login, ...backups];
+  const shares = view
+    .ofKind('longhorn.io', 'Backup')
+    .flatMap((one) => needOf(hostOf(shareOf(one.object)), 'backups', one));
+  return [...images, ...sources, ...flux, ...login, ...backups, ...shares];
 }
 
 function needOf(host: string | undefined, what: Need['what'], who: Thing): Need[] {

@@ -49,12 +49,17 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
     {
       id: `deletion ${namespace}`,
       severity: isCopied ? 'warning' : 'data',
-      text: `Deleting namespace ${namespace} would destroy ${lost.length} of its ${counted(all, 'disk')}. ${text}${guardText(namespace, seen)}`,
+      text: `Deleting namespace ${namespace} would destroy ${all === 1 ? 'its only disk' : `${lost.length} of its ${all} disks`}. ${text}${guardText(namespace, seen)}`,
       by,
       check: `kubectl get pv | grep ' ${namespace}/'`,
       fix: [
         `${volumesOf(namespace)} | xargs -I{} kubectl patch pv {} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
         `or, once the cluster is a target: drctl run keep-volumes --target NAME --param namespace=${namespace}`,
+        ...(by.length === 0
+          ? []
+          : [
+              `against accidents, once the cluster is a target: drctl run guard --target NAME --param namespace=${namespace}`,
+            ]),
         ...(deployed.length === 0 ? [] : [`else they are set back: ${inManifest(deployed)}`]),
         'for new volumes, in Git: reclaimPolicy: Retain in a new StorageClass. An old one cannot be changed, only deleted and made again',
       ],

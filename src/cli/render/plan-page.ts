@@ -68,7 +68,7 @@ export function planSections(plan: Plan): (readonly [label: string, texts: reado
 
 function startText({ impactAt }: Plan, now: number): string {
   return impactAt === undefined
-    ? 'No incident start was given: drctl cannot tell OLD volumes from NEW ones. Say it with --incident-start.'
+    ? 'No incident start was given. A recovery needs --incident-start, to tell OLD volumes from NEW ones.'
     : `Incident start ${minuteText(impactAt, now)}, ${formatDuration(Math.max(0, now - Date.parse(impactAt)))} ago.`;
 }
 
@@ -137,6 +137,7 @@ function harmlessText(steps: readonly PlannedStep[], stopsNothing: boolean): str
     ({ effect, envelope = [] }) => effect === 'unknown' && envelope.some(({ verbs }) => verbs.includes('delete')),
   );
   const now = stopsNothing ? 'Deletes nothing, and stops no workload' : 'Deletes nothing';
+  if (steps.some(({ effect }) => effect === 'blocked')) return `${now}, apart from what is blocked`;
   return mayDelete ? `${now}, as far as it can be planned now. Later steps may, and ask first` : now;
 }
 

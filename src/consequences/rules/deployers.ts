@@ -174,8 +174,10 @@ function throughChildren(application: Thing, view: ClusterView): readonly Thing[
  * may be written to: claims and expired backups may go.
  */
 function writtenBack(application: Thing, view: ClusterView, isKnown: boolean): Thing[] {
-  return managedBy(application, view).flatMap(({ thing, isSynced }) => {
+  return managedBy(application, view).flatMap(({ thing, isSynced, differs }) => {
     if (isSynced && isKnown) return [];
+    // a claim that cannot be changed is deleted and made anew, where its manifest says Force=true and Replace=true
+    if (isKind(thing, '', 'PersistentVolumeClaim')) return differs === true ? [thing] : [];
     // one sync can make a set smaller and let it delete claims, whatever its policy is now
     if (isKind(thing, 'apps', 'StatefulSet')) return claimsOutside(thing, 0, view);
     if (isCustom(thing.object.apiVersion, thing.object.kind)) return volumesOf(thing, view);

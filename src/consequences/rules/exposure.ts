@@ -86,7 +86,7 @@ function roleOpenings(role: unknown): string[] {
   );
   if (isWide) return ['everybody who has this role may do everything'];
   const rules = listAt(role, 'rules');
-  const verbs = new Set(rules.flatMap((rule) => listAt(rule, 'verbs')));
+  const verbs = new Set(rules.flatMap(verbsOf));
   const resources = new Set(rules.flatMap((rule) => listAt(rule, 'resources')));
   const labels = Object.keys(fieldOf(role, 'metadata', 'labels') ?? {});
   const isAdded = labels.some((key) => key.startsWith('rbac.authorization.k8s.io/aggregate-to-'));
@@ -98,6 +98,18 @@ function roleOpenings(role: unknown): string[] {
       resources.has(name) ? [`everybody who has this role ${text}`] : [],
     ),
     ...(isAdded && resources.has('secrets') ? ['it gives a role that many have the right to Secrets'] : []),
+  ];
+}
+
+/** `*` has the verbs that lead to other rights too, on the resources where they mean something. */
+function verbsOf(rule: unknown): unknown[] {
+  const verbs = listAt(rule, 'verbs');
+  if (!verbs.includes('*')) return [...verbs];
+  const has = (pattern: RegExp): boolean => listAt(rule, 'resources').some((one) => pattern.test(String(one)));
+  const isRbac = listAt(rule, 'apiGroups').some((one) => one === '*' || one === 'rbac.authorization.k8s.io');
+  return [
+    ...(isRbac && has(/^(?:(?:cluster)?roles|\*)$/) ? ['escalate', 'bind'] : []),
+    ...(has(/^(?:users|groups)$/) ? ['impersonate'] : []),
   ];
 }
 

@@ -1,41 +1,74 @@
 import { isDeepStrictEqual } from 'node:util';
-import { fieldOf, numberAt } from '../../inventory/fields.ts';
+import { isCustom } from '../../inventory/custom-kinds.ts';
+import { numberAt, textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
+import { isJsonObject } from '../../model/json.ts';
+import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { dataOf } from '../data.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
-import { isKind, nameOf, type Thing } from '../thing.ts';
-import { AWAITED } from './started.ts';
-import { claimsOutside, deletesWhenScaled, membersOf } from './stateful-set-claims.ts';
+import { nameOf, type Thing } from '../thing.ts';
+import { type HeldBack, heldBackIn, keptByPods } from './held-back.ts';
+import { membersOf } from './stateful-set-claims.ts';
 
 const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet']);
 
-/** Whether a Change may give a pod what it waits for, or make a workload that adopts pods. */
+/** What protects data, or has a rule of its own: no pod and no sync waits for it. */
+const CALM_GROUPS = /^(?:velero\.io|snapshot\.storage\.k8s\.io|argoproj\.io|coordination\.k8s\.io|.*\.fluxcd\.io)$/;
+const CALM_KINDS = /^(?:ValidatingAdmissionPolicy(?:Binding)?|Event)$/;
+
+function isCalm(apiVersion: string, kind: string): boolean {
+  return CALM_KINDS.test(kind) || CALM_GROUPS.test(groupOf(apiVersion));
+}
+
+/** Whether a Change may be what a pod or a sync waits for. That can be nearly anything, so this lists what it cannot be. */
 export function mayEndStall({ object, before, after }: Change): boolean {
-  if (before === null) return AWAITED.has(object.kind) || ROLLED_OUT.has(object.kind);
-  return AWAITED.has(object.kind) && fieldOf(after, 'data') !== undefined;
+  const { apiVersion, kind, endpoint } = object;
+  if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint) || isCalm(apiVersion, kind)) return false;
+  if (before === null) return true;
+  // a workload that is written is looked at because it may end pods
+  if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
+  if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
+  return Object.keys(after).some((field) => field !== 'metadata');
 }
 
 /**
- * A rollout or a scale-down waits while a new pod cannot start, and the old pods stay. When it goes on they end, and so do the claims that
- * only they have kept. Nobody can tell from an object which pod waits for it, so a person is asked.
+ * A rollout or a scale-down waits while a new pod cannot start, and the old pods stay. A sync of Argo CD waits while it cannot apply something.
+ * When they go on, the data goes that only their waiting has kept. Nobody can tell from an object who waits for it, so a person is asked.
  */
 export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   const { is } = event;
   if (!is || !mayGoOn(event, is)) return [];
-  return keptByPodsIn([is.object.metadata.namespace ?? ''], view)
-    .filter((claim) => claim.endpoint === is.endpoint && dataOf(claim, view) === 'lost')
-    .map((thing) => {
-      const through = `${nameOf(is)} may let a rollout or a scale-down go on${whyLeaving(thing)}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+  return heldBackIn(view)
+    .filter((one) => one.thing.endpoint === is.endpoint && isNear(is, one))
+    .map(({ thing, stuck, why }) => {
+      const through = `${nameOf(is)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
       return { thing, through, data: 'unknown', may: true };
     });
 }
 
+/** What has no namespace, as a StorageClass or a definition, serves all of them. */
+function isNear({ object }: Thing, { namespaces }: HeldBack): boolean {
+  const namespace =
+    object.kind === 'Namespace'
+      ? object.metadata.name
+      : (object.metadata.namespace ?? textAt(object, 'spec', 'claimRef', 'namespace'));
+  return namespace === undefined || namespaces.includes(namespace);
+}
+
 function mayGoOn({ was }: ObjectEvent, is: Thing): boolean {
-  const { kind } = is.object;
-  if (!was) return AWAITED.has(kind) || ROLLED_OUT.has(kind);
-  if (AWAITED.has(kind)) return !isDeepStrictEqual(was.object['data'], is.object['data']);
-  return ROLLED_OUT.has(kind) && isUnderWay(was) && !isDeepStrictEqual(was.object['spec'], is.object['spec']);
+  const { apiVersion, kind } = is.object;
+  if (isCalm(apiVersion, kind)) return false;
+  if (!was) return true;
+  if (ROLLED_OUT.has(kind)) return isUnderWay(was) && !isDeepStrictEqual(was.object['spec'], is.object['spec']);
+  return !isCustom(apiVersion, kind) && !isDeepStrictEqual(contentOf(was), contentOf(is));
+}
+
+/** Of a volume only whose it is: its policy protects. */
+function contentOf({ object }: Thing): unknown {
+  if (object.kind === 'PersistentVolume')
+    return ['name', 'uid'].map((field) => textAt(object, 'spec', 'claimRef', field));
+  const { metadata: _, ...content } = object;
+  return content;
 }
 
 /** It has pods of an older template, or more than it wants. */
@@ -46,19 +79,7 @@ function isUnderWay(workload: Thing): boolean {
   return pods > Math.min(updated, membersOf(workload));
 }
 
-/** Claims of these namespaces that go as soon as their pods end: those that are being deleted, and those of members that a set no longer wants. */
+/** Claims of these namespaces that go as soon as their pods end. */
 export function keptByPodsIn(namespaces: readonly string[], view: ClusterView): Thing[] {
-  const isThere = ({ object }: Thing): boolean => namespaces.includes(object.metadata.namespace ?? '');
-  const leaving = view.terminating().filter((one) => isKind(one, '', 'PersistentVolumeClaim') && isThere(one));
-  const surplus = view
-    .ofKind('apps', 'StatefulSet')
-    .filter((set) => isThere(set) && deletesWhenScaled(set) && (numberAt(set.object, 'status', 'replicas') ?? 0) > 0)
-    .flatMap((set) => claimsOutside(set, membersOf(set), view));
-  return [...new Set([...leaving, ...surplus])];
-}
-
-function whyLeaving({ object }: Thing): string {
-  return object.metadata.deletionTimestamp === undefined
-    ? '. Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)'
-    : '. The claim is Terminating, and goes when its pod is replaced';
+  return keptByPods(view).filter(({ object }) => namespaces.includes(object.metadata.namespace ?? ''));
 }

@@ -29,7 +29,7 @@ export const veleroBackups: ConsequenceRule = {
         .filter(({ object }) => textAt(object, 'spec', 'accessMode') !== 'ReadOnly')
         .flatMap((location) => overdue(location, view, 'Velero runs again'));
     const thing = event.was ?? event.is;
-    if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event)];
+    if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event), ...begunAgain(event)];
     if (thing && isKind(thing, GROUP, 'BackupStorageLocation')) return lostWithLocation(event, view);
     if (event.is && isKind(event.is, GROUP, 'Restore')) return overwritten(event.is, view);
     return [];
@@ -51,6 +51,15 @@ function expired({ was, is }: ObjectEvent): Reaction[] {
   if (after === undefined || after === before) return [];
   if (before !== undefined && Date.parse(after) >= Date.parse(before)) return [];
   return [{ thing: is, through: `Velero deletes a backup that expires, and this one would expire at ${after}` }];
+}
+
+/** Velero takes a backup in phase New for one that it has to make, and gives it a new expiration (backup_controller.go, `prepareBackupRequest`). */
+function begunAgain({ was, is }: ObjectEvent): Reaction[] {
+  const [before, after] = [was, is].map((one) => textAt(one?.object, 'status', 'phase') ?? 'New');
+  if (!was || !is || before === after) return [];
+  return [
+    { thing: is, through: `in phase ${after ?? ''} Velero may make it anew, delete it, or refuse to restore it` },
+  ];
 }
 
 /** The new location may be writable, or not have it. */

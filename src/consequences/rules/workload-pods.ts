@@ -6,6 +6,7 @@ import type { Change } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
+import { heldBackIn } from './held-back.ts';
 import { afterStall, mayEndStall } from './stalled.ts';
 import { claimsOutside, membersOf } from './stateful-set-claims.ts';
 
@@ -39,7 +40,24 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
     may: true as const,
   }));
   const through = `it is being deleted already, and only pods of ${nameOf(was)} keep it`;
-  return [...owned, ...leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }))];
+  const leaving = leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }));
+  return [...owned, ...leaving, ...volumesInUse(was, view)];
+}
+
+/** Volumes whose claim is gone already, and that a pod of this workload may still have attached. */
+function volumesInUse(was: Thing, view: ClusterView): Reaction[] {
+  return heldBackIn(view)
+    .filter(({ thing }) => isKind(thing, '', 'PersistentVolume') && thing.endpoint === was.endpoint)
+    .filter(({ namespaces }) => isKind(was, '', 'Node') || namespaces.includes(was.object.metadata.namespace ?? ''))
+    .filter(({ thing }) => isKind(was, '', 'Node') || uses(was, textAt(thing.object, 'spec', 'claimRef', 'name') ?? ''))
+    .map(({ thing, why }) => {
+      const through = `${why}, and pods of ${nameOf(was)} end. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+      return { thing, through, may: true };
+    });
+}
+
+function uses({ object }: Thing, claim: string): boolean {
+  return object.kind === 'Pod' ? podFactsOf(object).claims.includes(claim) : ownsClaim(setFactsOf(object), claim);
 }
 
 function cleansUp(was: Thing, is: Thing): boolean {
@@ -110,10 +128,7 @@ function leavingClaims(was: Thing, is: Thing | undefined, view: ClusterView): Th
   }
   // which pods run on a node is not looked at
   if (isKind(was, '', 'Node')) return leaving;
-  const uses = isKind(was, '', 'Pod')
-    ? (name: string) => podFactsOf(was.object).claims.includes(name)
-    : (name: string) => ownsClaim(setFactsOf(was.object), name);
-  return leaving.filter(({ object }) => uses(object.metadata.name));
+  return leaving.filter(({ object }) => uses(was, object.metadata.name));
 }
 
 /** Those that own something: others are not looked at. */

@@ -35,6 +35,16 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(await hub.carryOut('freeze', ALL, of('hub', {}, true))).toMatchObject({ effect });
   });
 
+  it.each([
+    ['https://10.96.0.1:443', 'blocked'],
+    ['https://172.20.0.1', 'blocked'],
+    ['https://kubernetes', 'blocked'],
+    ['https://10.0.4.17:6443', 'satisfied'],
+  ])('asks about %s where that may be its own API server from inside: %s', async (server, effect) => {
+    const hub = new Hub(app('own'), app('second', { server }));
+    expect(await hub.carryOut('freeze', ALL, of('hub', {}, true))).toMatchObject({ effect });
+  });
+
   it('knows a cluster of EKS by its ARN, as server or as name', async () => {
     const arn = (name: string): string => `arn:aws:eks:eu-west-1:1234:cluster/${name}`;
     const cluster = { uid: 'east-000', servers: ['https://127.0.0.1:9'], eksArn: arn('east'), hasArgocd: false };
@@ -65,7 +75,7 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(guardsOf(asked).map(({ answer }) => answer)).toEqual(['yes', 'no']);
     expect(await hub.carryOut('freeze', ALL, of('east', overriding(asked, 'other-clusters:all')))).toMatchObject({
       effect: 'satisfied',
-      mind: 'Sync stays on for 1 Application of other clusters: staging',
+      mind: 'Sync stays on for 1 Application of other clusters, as far as their addresses tell: staging',
     });
     expect(hub.acting).toEqual(['b']);
   });
@@ -182,4 +192,12 @@ it.each([
   const one = app('shop', { status: { operationState: { startedAt, operation: { initiatedBy: { username } } } } });
   const annotations = { [holdKeyOf('east-000')]: JSON.stringify({ by: 'east/freeze', at: '2026-11-20T10:00:00Z' }) };
   expect(syncSinceFreeze({ ...one, metadata: { ...one.metadata, annotations } })).toEqual(found);
+});
+
+it('takes a sync away that waits for a controller which does not run', async () => {
+  const operation = { initiatedBy: { automated: true }, sync: { prune: true } };
+  const hub = new Hub({ ...app('shop'), operation });
+  hub.objects[0] = controller('argocd-application-controller', 'StatefulSet', 0);
+  expect(await hub.carryOut('freeze', ALL, of('hub', {}, true))).toMatchObject({ effect: 'satisfied' });
+  expect(hub.find('shop')['operation']).toBeUndefined();
 });

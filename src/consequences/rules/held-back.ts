@@ -1,0 +1,93 @@
+import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { dataOf } from '../data.ts';
+import { isKind, nameOf, type Thing } from '../thing.ts';
+import { isKept, managedBy } from './argocd-resources.ts';
+import { claimsOutside, deletesWhenScaled, membersOf } from './stateful-set-claims.ts';
+
+/** Data that is to be deleted already, and that only something which is stuck still keeps. */
+export interface HeldBack {
+  readonly thing: Thing;
+  /** Those in which something may be stuck that keeps it. */
+  readonly namespaces: readonly string[];
+  /** What goes on when that is over: `a rollout or a scale-down`. */
+  readonly stuck: string;
+  /** Why the data goes then; a sentence without its full stop. */
+  readonly why: string;
+}
+
+const ROLLOUT = 'a rollout or a scale-down';
+
+/** All of it in a cluster, as far as its disk would go too. */
+export function heldBackIn(view: ClusterView): HeldBack[] {
+  const claims = keptByPods(view).map((thing): HeldBack => {
+    const why =
+      thing.object.metadata.deletionTimestamp === undefined
+        ? 'Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)'
+        : 'The claim is Terminating, and goes when its pod is replaced';
+    return { thing, namespaces: [thing.object.metadata.namespace ?? ''], stuck: ROLLOUT, why };
+  });
+  const known = FOUND.get(view) ?? [...withoutClaim(view), ...toBePruned(view)];
+  FOUND.set(view, known);
+  const others = known.flatMap((one) => {
+    const thing = view.find(one.thing);
+    return thing ? [{ ...one, thing }] : [];
+  });
+  return [...claims, ...others].filter(({ thing }) => dataOf(thing, view) === 'lost');
+}
+
+/** By view, as the cluster was found: asked for each of ten thousand Changes. */
+const FOUND = new WeakMap<ClusterView, readonly HeldBack[]>();
+
+/** Claims that go as soon as their pods end: those that are being deleted, and those of members that a set no longer wants. */
+export function keptByPods(view: ClusterView): Thing[] {
+  const leaving = view.terminating().filter((one) => isKind(one, '', 'PersistentVolumeClaim'));
+  const surplus = view
+    .ofKind('apps', 'StatefulSet')
+    .filter((set) => deletesWhenScaled(set) && (numberAt(set.object, 'status', 'replicas') ?? 0) > 0)
+    .flatMap((set) => claimsOutside(set, membersOf(set), view));
+  return [...new Set([...leaving, ...surplus])];
+}
+
+/**
+ * Somebody has taken the finalizer off a claim that a pod still uses. A driver does not delete a disk that is attached (its event says
+ * VolumeFailedDelete).
+ */
+function withoutClaim(view: ClusterView): HeldBack[] {
+  return view.ofKind('', 'PersistentVolume').flatMap((thing) => {
+    const [namespace, name] = ['namespace', 'name'].map((field) => textAt(thing.object, 'spec', 'claimRef', field));
+    const isLeft = ['Released', 'Failed'].includes(textAt(thing.object, 'status', 'phase') ?? '');
+    if (!isLeft || namespace === undefined || name === undefined || dataOf(thing, view) !== 'lost') return [];
+    const why = `Its claim ${name} is gone, and its policy is Delete. The disk goes when no pod has it any more`;
+    return [{ thing, namespaces: [namespace], stuck: ROLLOUT, why }];
+  });
+}
+
+/** Argo CD prunes nothing while a sync is not valid, or an earlier wave fails (gitops-engine, `syncContext.Sync`). */
+function toBePruned(view: ClusterView): HeldBack[] {
+  return view.ofKind('argoproj.io', 'Application').flatMap((application) => {
+    const { object } = application;
+    const resources = listAt(object, 'status', 'resources');
+    const prunes = [
+      fieldOf(object, 'spec', 'syncPolicy', 'automated', 'prune'),
+      fieldOf(object, 'operation', 'sync', 'prune'),
+    ].includes(true);
+    if (!prunes || !resources.some((one) => fieldOf(one, 'requiresPruning') === true)) return [];
+    const namespaces = [...new Set(resources.flatMap((one) => textAt(one, 'namespace') ?? []))];
+    return managedBy(application, view)
+      .filter(({ prunable, seen, thing }) => prunable && seen && !isKept(thing, 'Prune'))
+      .flatMap(({ thing }) => (isKind(thing, '', 'Namespace') ? claimsIn(thing, view) : [thing]))
+      .map((thing) => ({
+        thing,
+        namespaces,
+        stuck: `a sync of ${nameOf(application)}`,
+        why: 'It has left the source, and that sync prunes it. protect-data stops Argo CD',
+      }));
+  });
+}
+
+function claimsIn(namespace: Thing, view: ClusterView): Thing[] {
+  return view
+    .ofKind('', 'PersistentVolumeClaim')
+    .filter(({ object }) => object.metadata.namespace === namespace.object.metadata.name);
+}
