@@ -19,6 +19,9 @@ const PUT_AWAY =
 const TO_READ =
   /(?:^|\/)(?:docs?|documentation|examples?(?:[-_][^/]+)?|samples?|experimental|hack|local(?:-(?:dev|env|stack))?|tests)\//;
 
+/** Up to a folder that is named as a version. */
+const VERSION = /^(?:.*\/)?(?:[\w-]+-)?v?\d+\.\d+[^/]*(?=\/)/;
+
 const BASE = /(?:^|\/)bases?\//;
 
 export type WhyApart = (collision: Collision) => string | undefined;
@@ -65,6 +68,14 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
     );
     if (deployed > 0 && bases.size > 1 && !bases.has(''))
       return `Nothing uses the bases ${[...bases].join(' and ')}. They may be in no cluster`;
+    const versions = new Set(loose.map(({ file }) => VERSION.exec(file)?.[0]));
+    if (
+      managed.length === 0 &&
+      !versions.has(undefined) &&
+      versions.size === new Set(loose.map(sourceOf)).size &&
+      versions.size > 1
+    )
+      return `${[...versions].slice(0, 2).join(' and ')} may be versions of one thing, of which a cluster gets one`;
     const [one, other] = sidesOf({ ...collision, manifests: applied }) ?? [];
     if (one !== undefined) return `${one} and ${other} may be for two clusters: --root DIR for each keeps them apart`;
     const pair = pairOf(collision);

@@ -242,7 +242,8 @@ export function componentsOf({ components }: Deployment, folder: string): string
   return components.map((path) => join(folder, path).replace(/(?<=.)\/$/, ''));
 }
 
-const VARIABLE = /\$\{(\w+)(?::?[-=]([^}]*))?\}/g;
+/** Its default may be another one: `${CLAIM:=${APP}}`. */
+const VARIABLE = /\$\{(\w+)(?::?[-=]((?:[^{}]|\{[^{}]*\})*))?\}/g;
 
 /** What the variables of a path are in one of the folders that it can mean. */
 export function valuesIn(path: string, folder: string): Given {
@@ -279,6 +280,7 @@ export function filledWithin<T extends Json>(value: T, variables: JsonObject): T
 export function filledIn(text: string, variables: JsonObject): string {
   return text.replaceAll(
     VARIABLE,
-    (whole, name: string, otherwise?: string) => textOf(variables[name]) ?? otherwise ?? whole,
+    (whole, name: string, otherwise?: string) =>
+      textOf(variables[name]) ?? (otherwise === undefined ? whole : filledIn(otherwise, variables)),
   );
 }

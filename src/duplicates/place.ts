@@ -13,7 +13,7 @@ import {
   valuesIn,
   type Deployment,
 } from './deployments.ts';
-import { isArgoObject } from './identity.ts';
+import { homeFolder, isArgoObject } from './identity.ts';
 import { foldersAround } from './layout.ts';
 import type { Content, Manifest, Owner } from './manifest.ts';
 import { missingAmong } from './missing.ts';
@@ -226,18 +226,24 @@ function meantBy(
   const found = layout.find(path);
   if (found.length >= 2 && owner.tool === 'argocd')
     return found.map((folder) => ({ folder, owner: forFolder(owner, folder) }));
-  if (found.length < 2 || owner.tool !== 'flux') return found.map((folder) => ({ folder, owner }));
+  if (found.length < 2 || owner.tool !== 'flux')
+    return found.map((folder) => ({ folder, owner: atHome(owner, folder) }));
   const built = found.filter(isKustomization);
   const meant = (built.length > 0 ? built : found).flatMap((folder) => {
     const values = valuesIn(path, folder);
     const given = { ...values, ...owner.given };
     return Object.entries(values).some(([name, value]) => given[name] !== value)
       ? []
-      : [{ folder, owner: { ...owner, given } }];
+      : [{ folder, owner: { ...atHome(owner, folder), given } }];
   });
   // `clusters/prod` mostly reads the folder `prod`
   const own = meant.filter(({ folder }) => folder.split('/').includes(basename(owner.home)));
   return own.length > 0 ? own : meant;
+}
+
+/** `clusters/${CLUSTER}` is the folder of no cluster. The one that was found for it is. */
+function atHome(owner: Owner, folder: string): Owner {
+  return owner.home.includes('${') ? { ...owner, home: homeFolder(`${folder}/`) } : owner;
 }
 
 /** Each Application of a set reads one of the folders. Which cluster that is for, only the list tells, which is not in the input. */

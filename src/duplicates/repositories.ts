@@ -43,7 +43,8 @@ export function repositoriesIn(
   };
   const all = deployers.flatMap((by) => deploymentsOf(by).map((deployment) => ({ by, deployment })));
   const known = new Map<string, Known>();
-  for (const { deployment } of all) {
+  // one that gets its source from a patch says nothing of which repository this is
+  for (const { deployment } of all.filter((one) => one.deployment.repository !== '')) {
     const one = known.get(nameOf(deployment)) ?? { folders: new Set(), missing: new Set() };
     known.set(nameOf(deployment), one);
     const found = layout.find(deployment.path);

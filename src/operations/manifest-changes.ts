@@ -15,6 +15,7 @@ import {
   prunableAmong,
   prunedOf,
   redirectionOf,
+  takenFrom,
   withNamespaces,
   type Pruned,
   type Redirection,
@@ -50,6 +51,8 @@ export interface ManifestChanges {
   readonly revised: readonly string[];
   /** Applications whose chart gets another release name. What that deletes is not judged either. */
   readonly renamedReleases: readonly string[];
+  /** What holds data and has gone, and of which drctl found nobody who deploys it. Somebody outside of the input may. */
+  readonly ownerless: readonly Manifest[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -99,6 +102,9 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     stuck: [...stuck],
     revised: revisedAmong(found.kept),
     renamedReleases: renamedReleases(found.kept),
+    ownerless: [...found.removed, ...found.moved.map((one) => one.before)].filter(
+      (one) => !isManaged(one.owner) && !isPrunable(one) && !unused.has(one) && takenFrom(one) !== undefined,
+    ),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
       before,
@@ -180,8 +186,10 @@ function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): Read
 /** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */
 function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
   const begun = before.manifests.flatMap(deploymentsOf).filter(({ owner }) => owner.begins !== undefined);
-  const left = new Set(after.files.map(({ shown }) => homeFolder(shown)));
-  return new Set(begun.map(({ owner }) => owner.home).filter((home) => home !== '' && !left.has(home)));
+  const [were, left] = [before, after].map(({ files }) => new Set(files.map(({ shown }) => homeFolder(shown))));
+  return new Set(
+    begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
+  );
 }
 
 /** What they make is not known here. */

@@ -4,6 +4,7 @@ import {
   changesOf,
   commitIn,
   findingsOf,
+  flux,
   folderOf,
   manifest,
   reportIn,
@@ -97,4 +98,52 @@ it('a patch that is given by URL is no missing file, and hides no deletion', asy
 it('the two names of the cluster of Argo CD are one destination', async () => {
   const named = shop.replace('server: https://kubernetes.default.svc', 'name: in-cluster');
   expect(await changesOf(deployed, { ...deployed, 'apps/shop.yaml': named })).toEqual([]);
+});
+
+describe('a claim that leaves the folder of a Kustomization', () => {
+  const child = (spec: string): string =>
+    `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: db, namespace: shop}\nspec: {path: ./db, ${spec}}\n`;
+  const SOURCE = 'sourceRef: {kind: GitRepository, name: flux-system}';
+  const deleted = async (files: Files, gone = claim()): Promise<string[]> => {
+    const kept = { ...files, 'db/other.yaml': other };
+    return changesOf({ ...kept, 'db/data.yaml': gone }, kept);
+  };
+
+  it('whose parent gives it its source and prune by a patch', async () => {
+    const patch = `{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: _}, spec: {prune: true, ${SOURCE}}}`;
+    const parent = flux('apps', './apps').replace(
+      'prune: true',
+      `prune: true, patches: [{target: {kind: Kustomization}, patch: '${patch}'}]`,
+    );
+    const web = child('interval: 1h').replaceAll('db', 'web');
+    const files = {
+      'flux/apps.yaml': parent,
+      'apps/db.yaml': child('interval: 1h'),
+      'apps/web.yaml': web,
+      'web/ns.yaml': manifest('v1', 'Namespace', 'web'),
+    };
+    expect(await deleted(files)).toEqual(['deletes PersistentVolumeClaim data']);
+  });
+
+  it('in a cluster whose first path has a variable', async () => {
+    const instance = `${manifest('fluxcd.controlplane.io/v1', 'FluxInstance', 'flux', 'flux-system')}spec: {sync: {url: 'https://git.example.com/deploy', path: 'clusters/\${CLUSTER}'}}\n`;
+    const files = { 'flux/instance.yaml': instance, 'clusters/home/db.yaml': child(`prune: true, ${SOURCE}`) };
+    expect(await deleted(files)).toEqual(['deletes PersistentVolumeClaim data']);
+  });
+
+  it('whose name has a variable as the default of another', async () => {
+    const files = { 'apps/db.yaml': child(`prune: true, ${SOURCE}, postBuild: {substitute: {APP: shop}}`) };
+    const named = claim().replace('name: data', () => 'name: "${CLAIM:=${APP}}"');
+    expect(await deleted(files, named)).toEqual(['deletes PersistentVolumeClaim shop']);
+  });
+});
+
+it('a claim that goes, and that nobody here deploys, is named as not judged', async () => {
+  const changes = await between({ ...deployed, 'elsewhere/data.yaml': claim(), 'elsewhere/c.yaml': other }, deployed);
+  expect(changes).toMatchObject({ pruned: [], ownerless: [{ name: 'data' }] });
+});
+
+it('folders that are named as versions may be alternatives', async () => {
+  const files = { 'op/v1.0.0/crds/a.yaml': claim('a'), 'op/v2.0.0/crds/a.yaml': claim('b') };
+  expect(await findingsOf(files)).toEqual([expect.stringMatching(/^possible /)]);
 });

@@ -28,9 +28,10 @@ export function changesJson(changes: Changes): unknown {
       takes: takes ?? null,
     })),
     notFound: changes.stuck,
-    notJudged: [...new Set([...changes.revised, ...changes.renamedReleases])],
+    notJudged: [...new Set([...changes.revised, ...changes.renamedReleases, ...changes.ownerless.map(label)])],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
       ...placed(manifest),
+      cluster: manifest.owner?.home || null,
       because,
       takes: takes ?? null,
       guard: guard ?? null,
@@ -48,8 +49,12 @@ const MOST_OWNERS = 4;
 
 /** `isWhole`: everything in the input could be read and followed. */
 export function changesLines(changes: Changes, isWhole: boolean, width: number, paint: Paint): string[] {
-  const { since, moved, applications, pruned, stuck, handedOver, revised, renamedReleases } = changes;
-  if ([moved, applications, pruned, stuck, handedOver, revised, renamedReleases].every((list) => list.length === 0))
+  const { since, moved, applications, pruned, stuck, handedOver, revised, renamedReleases, ownerless } = changes;
+  if (
+    [moved, applications, pruned, stuck, handedOver, revised, renamedReleases, ownerless].every(
+      (list) => list.length === 0,
+    )
+  )
     return [
       ...wrapped(
         isWhole
@@ -73,10 +78,11 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
     ...(stuck.length === 0 ? [] : wrapped(stuckText(stuck), width, '', '  ')),
     ...(revised.length === 0 ? [] : wrapped(revisedText(revised), width, '', '  ')),
     ...(renamedReleases.length === 0 ? [] : wrapped(renamedText(renamedReleases), width, '', '  ')),
+    ...(ownerless.length === 0 ? [] : wrapped(ownerlessText(ownerless), width, '', '  ')),
     ...(pruned.length === 0
       ? []
       : [`Argo CD or Flux, with prune, would delete ${deleted.length} of what was there at ${since}:`]),
-    ...columns(pruned.slice(0, MOST).map(prunedRow), width, '  '),
+    ...prunedLines(pruned.slice(0, MOST).map(prunedRow), width),
     ...more(pruned.length - MOST, 'to delete'),
     '',
   ];
@@ -92,6 +98,17 @@ function revisedText(readers: readonly string[]): string {
 
 function renamedText(applications: readonly string[]): string {
   return `NOT JUDGED: ${listed(applications)}: the Helm release gets another name. Most charts name their objects after it. Then Argo CD makes new ones, with empty claims, and can prune the old ones.`;
+}
+
+function ownerlessText(gone: readonly Manifest[]): string {
+  return `NOT JUDGED: gone or renamed, and drctl found nobody here who deploys it: ${listed(gone.map(label))}. If somebody does, with prune, data is deleted.`;
+}
+
+/** A name is never cut: where the table would be too wide, the reason stands below it. */
+function prunedLines(rows: readonly (readonly string[])[], width: number): string[] {
+  const isNarrow = rows.every(([name = '']) => name.split(' ').every((word) => 3 * word.length < width));
+  if (isNarrow) return columns(rows, width, '  ');
+  return rows.flatMap(([name = '', why = '']) => [`  ${name}`, ...wrapped(why, width, '      ', '      ')]);
 }
 
 function applicationLines(one: RedirectedApplication, since: string, width: number, paint: Paint): string[] {

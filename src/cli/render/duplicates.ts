@@ -165,7 +165,7 @@ function notReadLines(unreadable: DuplicatesReport['unreadable'], width: number)
       .slice(0, MOST_LINES)
       .flatMap((one) => placeLines(one, [one.reason], width, `${one.passes ? 'OLD ' : ''}UNREADABLE `)),
     ...more(unreadable.length - MOST_LINES, 'unreadable', ''),
-    ...(unreadable.some(({ passes, reason }) => !passes && reason !== NOTHING)
+    ...(unreadable.some(({ passes, file, reason }) => !passes && reason !== NOTHING && /\.(?:ya?ml|json)$/.test(file))
       ? ['  → leave out what is no manifest: --exclude PATTERN']
       : []),
     '',
