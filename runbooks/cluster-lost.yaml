@@ -37,7 +37,7 @@ phases:
         uses: ebs/snapshot
         when: params.ebs
         forEach: params.namespaces
-        with: { namespace: '${{ each.key }}' }
+        with: { namespace: '${{ each.key }}', manifests: '${{ params.manifests }}' }
   - id: people
     title: Tell people
     needs: []

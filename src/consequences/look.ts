@@ -260,12 +260,20 @@ function unlessForbidden(error: unknown): undefined {
   if (!isForbidden(error)) throw error;
 }
 
+const KEPT_FIELDS = [
+  'persistentVolumeReclaimPolicy',
+  'volumeName',
+  'claimRef',
+  'storageClassName',
+  'awsElasticBlockStore',
+];
+
 /** Of ten thousand volumes only what the rules read is kept. */
 function reducedOf(object: KubeObject): KubeObject {
   if (object.kind !== 'PersistentVolume' && object.kind !== 'PersistentVolumeClaim') return object;
   const { name, namespace, uid, labels, annotations, ownerReferences, deletionTimestamp, creationTimestamp } =
     object.metadata;
-  const spec = ['persistentVolumeReclaimPolicy', 'volumeName', 'claimRef', 'storageClassName'].flatMap((field) => {
+  const spec = KEPT_FIELDS.flatMap((field) => {
     const value = fieldOf(object, 'spec', field);
     return value === undefined ? [] : [[field, value] as const];
   });

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { choicesIn } from '../../inventory/choices.ts';
 import { DISK_MADE_TAG } from '../../inventory/copies.ts';
 import {
   disksOfNamespace,
@@ -8,13 +9,17 @@ import {
   type NamespaceDisks,
   type OwnedSnapshot,
 } from '../../inventory/disks.ts';
+import { readManifests } from '../../inventory/manifests.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
+import { isDrctlError } from '../../model/errors.ts';
 import { CLUSTER_TAG, OWNER_TAGS } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -33,6 +38,13 @@ const input = z
         'The volumes of all PVs whose claimRef is in this namespace, and those made for its claims whose PV is gone',
       ),
     volumes: z.array(z.string().regex(/^vol-/)).min(1).optional().describe('These EC2 volumes, by id'),
+    manifests: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
+        'With namespace: a file or directory whose PersistentVolumes name further volumes of it, which may have no tags',
+      ),
     maxAge: z
       .string()
       .regex(DURATION_PATTERN)
@@ -78,7 +90,7 @@ export const ebsSnapshot = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const found = await (given.volumes
     ? disksById(given.volumes, world, only)
-    : disksOfNamespace(given.namespace ?? '', world, situation, only));
+    : withNamed(given, world, situation, only));
   const ids = found.disks.flatMap(({ volume, owner }) => (owner.is === 'other' ? [] : volume.id));
   // in the address of a step anything may stand, and EC2 takes `*` and `?` in the value of a filter for wildcards
   const ours = ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids, tagged: STEP_TAG });
@@ -87,6 +99,41 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const left =
     isEmpty && given.namespace !== undefined ? await snapshotsOfNamespace(given.namespace, [], world, situation) : [];
   return { ...found, snapshots, left, now: targetTime(world) };
+}
+
+/** Those of the namespace, and those without its tags that a person has chosen for a claim, or a PersistentVolume in the manifests names. */
+async function withNamed(
+  { namespace = '', manifests }: Input,
+  world: ReadWorld,
+  situation: Situation,
+  only?: readonly string[],
+): Promise<NamespaceDisks> {
+  const [found, dumped] = await Promise.all([
+    disksOfNamespace(namespace, world, situation, only),
+    manifests === undefined ? [] : dumpedHandles(manifests, namespace, world, situation),
+  ]);
+  const known = new Set(found.disks.map(({ volume }) => volume.id));
+  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped];
+  const ids = [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))].filter((id) => !known.has(id));
+  if (!ids.some((id) => only?.includes(id) ?? true)) return found;
+  return { ...found, disks: [...found.disks, ...(await disksById(ids, world, only)).disks] };
+}
+
+/** Protection does not wait for manifests that cannot be read: the steps that need them say so. */
+async function dumpedHandles(
+  path: string,
+  namespace: string,
+  world: ReadWorld,
+  { baseDir }: Situation,
+): Promise<string[]> {
+  const files = await readManifests(world, path, baseDir).catch((error: unknown) => {
+    if (isDrctlError(error)) return [];
+    throw error;
+  });
+  return files
+    .filter(({ object }) => object.kind === 'PersistentVolume')
+    .map(({ object }) => pvFactsOf(object))
+    .flatMap(({ claim, handle }) => (claim?.namespace === namespace ? (handle ?? []) : []));
 }
 
 /** A person who names a volume knows whose it is. */

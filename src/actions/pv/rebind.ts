@@ -174,12 +174,13 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (unheard.length > 0)
     return {
       effect: 'blocked',
-      because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no volume is for one`,
+      because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no PersistentVolume is for one`,
       next: [
         `say one of these claims: ${seen.all
           .slice(0, 5)
           .map(({ name }) => name)
           .join(', ')}`,
+        'for a disk without a PersistentVolume, add a manifest of its claim to the manifests',
       ],
     };
   // what runs in a Terminating namespace goes with it

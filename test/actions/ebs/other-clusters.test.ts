@@ -133,3 +133,10 @@ it('ebs/snapshot takes the other snapshots first where one volume does not exist
     mind: 'EC2 volume vol-1 does not exist',
   });
 });
+
+it('a volume without tags gets its snapshot where a person has chosen it for a claim of the namespace', async () => {
+  const still = { objects: [], volumes: [disk('vol-0'), ec2Volume('vol-1', { tags: {} })] };
+  const choosing = (claim: string) => snapshot(still, { ...PROD, choices: { [claim]: 'vol-1' } });
+  expect(keysOf(await choosing('shop/data-db-1'))).toEqual(['vol-0', 'vol-1']);
+  expect(keysOf(await choosing('blog/data-db-1'))).toEqual(['vol-0']);
+});
