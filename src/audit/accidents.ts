@@ -98,8 +98,11 @@ export function accidentsIn(view: ClusterView, hidden: ReadonlyMap<string, strin
       const happens = event(thing);
       // what is being deleted is no accident that could still happen: `leaving` and `postponed` tell of it
       if (isLeaving(thing) || (happens.is === undefined && isGuarded(thing))) return [];
-      const deletes = deletedAfter(happens);
-      return deletes.length === 0 ? [] : [{ text: `${nameOf(thing)} ${how}`, check: showOf(thing), deletes, isByGit }];
+      // Flux deploys to another cluster with it
+      const deletes = fieldOf(thing.object, 'spec', 'kubeConfig') === undefined ? deletedAfter(happens) : [];
+      return deletes.length === 0
+        ? []
+        : [{ text: `${nameOf(thing)} ${how}${unlessText(thing, happens)}`, check: showOf(thing), deletes, isByGit }];
     }),
   );
   const deployed = new Set([...DEPLOYED.flatMap(([group, kind]) => view.ofKind(group, kind)), ...ownersIn(view)]);
@@ -113,6 +116,14 @@ export function accidentsIn(view: ClusterView, hidden: ReadonlyMap<string, strin
     return first && deletes.length > 0 ? [{ ...first, check: showOf(first.thing), deletes }] : [];
   });
   return [...known, ...strangers];
+}
+
+/** Argo CD 3.5 reads these words on an Application too. Older ones read them only on each object, and nothing here tells the version. */
+function unlessText({ object }: Thing, { is }: ObjectEvent): string {
+  const option = is === undefined ? 'Delete=false' : 'Prune=false';
+  return listAt(object, 'spec', 'syncPolicy', 'syncOptions').includes(option)
+    ? ` (not if your Argo CD reads ${option} on the Application, as 3.5 does)`
+    : '';
 }
 
 /** What a deployer from elsewhere may have made, that holds data or takes it along. */

@@ -72,12 +72,12 @@ export function hasSnapshotsOnItsDisk(claim: Thing, view: ClusterView): boolean 
 }
 
 /**
- * Whether its provisioner is told to leave the folder on the NFS server, also with policy Delete. csi-driver-nfs writes that into the handle of
+ * Whether its provisioner is told to leave the folder on the file server, also with policy Delete. csi-driver-nfs and csi-driver-smb write that into the handle of
  * the volume. nfs-subdir-external-provisioner reads it from the StorageClass, and archives unless it is told otherwise.
  */
 export function keepsItsFolder(claim: Thing, view: ClusterView): boolean {
   const volume = volumeOf(claim, view)?.object;
-  if (textAt(volume, 'spec', 'csi', 'driver') === 'nfs.csi.k8s.io')
+  if (/^(?:nfs|smb)\.csi\.k8s\.io$/.test(textAt(volume, 'spec', 'csi', 'driver') ?? ''))
     return /#(?:retain|archive)$/i.test(textAt(volume, 'spec', 'csi', 'volumeHandle') ?? '');
   if (fieldOf(volume, 'spec', 'nfs') === undefined) return false;
   const kind = view

@@ -317,3 +317,14 @@ it('counts no claim that an Application has on another cluster', async () => {
     claims: 0,
   });
 });
+
+it('says where an option of the Application may keep a claim, and counts no Kustomization for another cluster', async () => {
+  const syncPolicy = { automated: { prune: true }, syncOptions: ['Prune=false'] };
+  const app = application({ spec: { syncPolicy }, resources: [listed('PersistentVolumeClaim', 'a')] });
+  const far = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/far', {
+    spec: { prune: true, kubeConfig: { secretRef: { name: 'far' } } },
+    status: { inventory: { entries: [{ id: 'shop_a__PersistentVolumeClaim', v: 'v1' }] } },
+  });
+  const { weaknesses } = await audit(stillWorld({ objects: [...places, app, far, ...disk('shop/a')] }));
+  expect(weaknesses[0]?.by).toEqual([expect.stringContaining('(not if your Argo CD reads Prune=false')]);
+});

@@ -47,7 +47,7 @@ it.each([
 
 it('a finding about a volume with policy Delete also says what to change in Git', async () => {
   const [weakness] = await found(deployed('Delete', argo));
-  expect(weakness?.fix.join('\n')).toContain('else they are set back: in Git');
+  expect(weakness?.fix.join('\n')).toContain('so that the policy is not set back: in Git');
 });
 
 it.each([

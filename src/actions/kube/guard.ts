@@ -156,6 +156,8 @@ function plan({ namespace }: Input, { policy, marked, written, only, now }: Seen
   ];
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) return { effect: 'changes', items: wanted, because: 'anybody with the right can delete them' };
+  const leaving = marked.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  if (leaving.length > 0 && !only) return tooLate(namespace, leaving);
   const youngest = Math.max(0, ...policy.map((one) => Date.parse(one?.metadata.creationTimestamp ?? '') || 0));
   if (now - youngest < LEARNT_MS) {
     const because = 'waits for the API servers to have learnt the new rule';
@@ -163,8 +165,18 @@ function plan({ namespace }: Input, { policy, marked, written, only, now }: Seen
   }
   return {
     effect: 'satisfied',
-    because: `Kubernetes refuses to delete ${marked.length} objects of ${namespace}. To allow it for one of them: kubectl label namespace ${namespace} ${GUARDED}-`,
+    because: `Kubernetes refuses to delete ${marked.length} objects of ${namespace}. To allow it for the namespace, with all that is in it: kubectl label namespace ${namespace} ${GUARDED}-`,
     mind: [...(written.length > 0 ? [notGuarded(written)] : []), REMOVAL].join('. '),
+  };
+}
+
+/** All else is guarded by now. A deletion that the API server has accepted is not refused afterwards. */
+function tooLate(namespace: string, leaving: readonly KubeObject[]): Planned {
+  const names = leaving.map(({ kind, metadata }) => `${kind} ${metadata.name}`).join(', ');
+  return {
+    effect: 'blocked',
+    because: `being deleted already, and no guard stops that: ${names}. A claim goes when its pod ends. All else is guarded`,
+    next: [`keep the disks at once: abort this run, then drctl run keep-volumes --param namespace=${namespace}`],
   };
 }
 

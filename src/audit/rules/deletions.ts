@@ -55,12 +55,12 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
       fix: [
         `${volumesOf(namespace)} | xargs -I{} kubectl patch pv {} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
         `or, once the cluster is a target: drctl run keep-volumes --target NAME --param namespace=${namespace}`,
+        ...(deployed.length === 0 ? [] : [`so that the policy is not set back: ${inManifest(deployed)}`]),
         ...(by.length === 0
           ? []
           : [
               `against accidents, once the cluster is a target: drctl run guard --target NAME --param namespace=${namespace}`,
             ]),
-        ...(deployed.length === 0 ? [] : [`else they are set back: ${inManifest(deployed)}`]),
         'for new volumes, in Git: reclaimPolicy: Retain in a new StorageClass. An old one cannot be changed, only deleted and made again',
       ],
     },

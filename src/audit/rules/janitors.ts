@@ -85,7 +85,12 @@ const DELETES = /\b(?:kubectl|oc)\b.*?\bdelete\b\s*(?:-\S+\s*)*(\S*)/;
 const LISTS = /\b(?:kubectl|oc)\b.*?\bget\s+(?:-\S+\s+)*([\w,./]+)/;
 const HOLDS_DATA = /^(?:ns|namespaces?|projects?|pvc?|persistentvolume(?:claim)?s?)$/i;
 /** Other commands that take disks, or whole applications, away. */
-const TAKES_ALL = /\baws\s+ec2\s+delete-(?:volume|snapshot)\b|\bhelm\s+(?:uninstall|delete)\b/;
+const TAKES_ALL =
+  /\baws\b.*?\bec2\s+delete-(?:volume|snapshot)\b|\bhelm\s+(?:-\S+\s+(?:[^-\s]\S*\s+)??)*(?:uninstall|delete)\b/;
+
+/** A question about rights, and flags with their values: none of them names what is deleted. */
+const NO_KIND =
+  /\bauth\s+can-i\s+\S+|(?<=\s)(?:-l|--selector|--field-selector|--context|--timeout|--grace-period)\s+\S+/g;
 
 /** A text that is only shown: no command runs inside it, and no pipe takes it. */
 const PRINTED = /\b(?:echo|printf)\s+(?:-\w+\s+)?(?:"(?:(?!\$\()[^"`])*"|'[^']*')(?!\s*\|)/g;
@@ -95,6 +100,7 @@ function deletesData(script: string): boolean {
   const commands = script
     .replaceAll(/\\\n/g, ' ')
     .replaceAll(PRINTED, '')
+    .replaceAll(NO_KIND, '')
     .split(/[;&\n]/)
     .map((command) => command.replace(/(?:^|\s)#.*$/, ''));
   let listed = '';

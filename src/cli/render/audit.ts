@@ -47,7 +47,7 @@ function summaryOf(open: readonly Weakness[], { unseen, accepted, young }: Audit
   if (data > 0)
     return `${counted(data, 'danger')}: data could be lost of which no copy of the last 24 hours is known here.`;
   if (open.length > 0)
-    return `No danger was found${unseen.length > 0 ? ' in what could be seen' : ''}. ${counted(open.length, 'warning')}:`;
+    return `${unseen.length > 0 ? 'NOT ALL WAS SEEN: there may be dangers. None was found in the rest' : 'No danger was found'}. ${counted(open.length, 'warning')}:`;
   if (accepted.length > 0) return `Nothing was found but what is accepted: ${accepted.join(', ')}.`;
   return unseen.length > 0
     ? 'Nothing was found in what could be seen.'

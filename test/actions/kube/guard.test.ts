@@ -77,3 +77,11 @@ it.each([
   const keys = itemsOf(await planIn(kubeGuard, input, { objects: [...places, platform] })).map(({ key }) => key);
   expect(keys.includes('Application platform')).toBe(isGuarded);
 });
+
+it('does not say that it keeps a claim which is being deleted already', async () => {
+  const labels = { 'drctl/guarded': 'true' };
+  const claim = make('v1 PersistentVolumeClaim shop/data', { labels });
+  const leaving = { ...claim, metadata: { ...claim.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' } };
+  const objects = [make('v1 Namespace shop', { labels }), ...POLICY, leaving];
+  expect(blockedBecause(await planIn(kubeGuard, input, { objects }))).toContain('PersistentVolumeClaim data');
+});
