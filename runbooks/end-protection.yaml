@@ -42,7 +42,7 @@ phases:
     needs: []
     steps:
       - id: unfreeze
-        title: Switch Argo CD sync on again, as it was
+        title: Switch Argo CD sync on again
         uses: argocd/unfreeze
         at: argocd
         when: params.argocd

@@ -26,7 +26,7 @@ export function tooEarlyFor(
   // as it can be typed
   const guard: Guard = { name: 'unfinished', object: name.replace(' ', '/'), evidence, overridable: true };
   const next = [
-    'finish the recovery first. If this run is not the recovery, do not start it, or pause and abort it. See what is not on its volume: drctl volumes',
+    'finish the recovery first. If it was aborted, start what "drctl status" lists as stopped workloads. If this run is not the recovery, do not start it, or pause and abort it. See what is not on its volume: drctl volumes',
   ];
   return { guard, because: `too early for ${name}: ${waiting[0] ?? ''}${more}`, next };
 }
@@ -85,7 +85,9 @@ export async function unfinishedIn(
     });
     const stopped = (kind: string, found: readonly SetFacts[]): string[] =>
       found.flatMap((set) =>
-        notedReplicas(set) === undefined ? [] : [`${kind} ${namespace}/${set.name} is stopped until its turn`],
+        notedReplicas(set) === undefined || set.replicas > 0
+          ? []
+          : [`${kind} ${namespace}/${set.name} is stopped until its turn`],
       );
     return [namespace, [...waiting, ...stopped('StatefulSet', sets), ...stopped('Deployment', deployments)]];
   });

@@ -4,6 +4,7 @@ import type { KubeWrite } from '../ports/read-world.ts';
 import { ec2CreateSnapshot } from './ec2-create-snapshot.ts';
 import { ec2CreateVolume } from './ec2-create-volume.ts';
 import { ec2Tag } from './ec2-tag.ts';
+import { valueAt } from './fields.ts';
 import { httpRequest } from './http-request.ts';
 import { humanTask } from './human-task.ts';
 import { kubeApply } from './kube-apply.ts';
@@ -55,5 +56,7 @@ export { tagResource } from './ec2-tag.ts';
 
 /** Whether `drctl undo` can reverse a Change of this sort. It does so only while the cluster still shows what was written. */
 export function hasWayBack(change: Change, kinds: ReadonlyMap<string, ChangeKind> = KINDS): boolean {
+  // Kubernetes binds a volume as soon as its claim is there, and so writes the same fields
+  if (valueAt(change.after, 'spec', 'claimRef') !== undefined) return false;
   return kinds.get(change.kind)?.reverse?.(change, { uid: 'not known yet' }) !== undefined;
 }

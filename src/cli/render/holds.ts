@@ -26,7 +26,10 @@ export function holdsText({ target, holds, unseen }: StandingHolds, width = 80):
     ...withHead('Their run starts them again once it is through. To go on with it:', commands.filter(isResume), width),
     ...withHead(
       'To start them again:',
-      commands.filter((one) => !isResume(one)),
+      // Argo CD and Flux are not started while a workload is still stopped
+      commands
+        .filter((one) => !isResume(one))
+        .toSorted((a, b) => Number(a.startsWith('drctl')) - Number(b.startsWith('drctl'))),
       width,
     ),
     ...unseenLines(target, unseen, width),

@@ -80,7 +80,9 @@ function blockedTexts({ missing }: Plan, steps: readonly PlannedStep[]): string[
         (step) => `${step.title}: ${step.because}${step.next?.[0] === undefined ? '' : `. Next: ${step.next[0]}`}`,
       ),
     ),
-    ...(blocked.length === 0 ? [] : ['Until that is cleared, only steps that protect data run.']),
+    ...(blocked.length === 0
+      ? []
+      : ['Until that is cleared, drctl only keeps volumes, takes snapshots, and stops deployers and backups.']),
     ...limited(missing.map(({ permission, reason }) => `You may not ${permission}: ${reason}`)),
   ];
 }

@@ -86,6 +86,11 @@ function headOf({ kind, number }: Question, { total }: QuestionLook): string {
   return `${head} ${number}${kind === 'task' || total === undefined || Number(number) > total ? '' : ` of about ${total}`}`;
 }
 
+const THEN_LEADS: Partial<Record<Question['kind'], string>> = {
+  trouble: 'Only once this step has ended, without',
+  choice: 'Once your choice is final, without',
+};
+
 function answerLines(question: Question, { width, now, noMeans }: QuestionLook): string[] {
   const { card, choices } = question;
   const isPlain = choices.every(({ value, reason }) => (value === 'yes' || value === 'no') && reason !== true);
@@ -99,7 +104,7 @@ function answerLines(question: Question, { width, now, noMeans }: QuestionLook):
     return [
       ...section('CHANGES', question.kind === 'moved' || question.kind === 'hold' ? doesTexts(card) : [], width),
       ...words,
-      ...section('THEN', thenTexts(card?.follows, 'Unless you pause, without'), width),
+      ...section('THEN', thenTexts(card?.follows, THEN_LEADS[question.kind] ?? 'Unless you pause, without'), width),
       ...backup,
       ...decideBy,
     ];

@@ -171,7 +171,9 @@ function nextLines({ run, outcome, exit, state, waitingFor }: RunResult, width: 
       `drctl set-result ${name} ${quoted(lost.begun.id)} --as 'done|redo|skip|accepted' --because REASON`,
     ]);
   const open = inOrder(state.openQuestions);
-  const asked = open.find(({ question }) => waitingFor.includes(question.step ?? '')) ?? open[0];
+  const asked =
+    open.find(({ question }) => waitingFor.includes(question.step ?? '')) ??
+    open.find(({ question }) => question.kind !== 'task');
   const [undone] = waitingFor;
   if ((outcome === 'paused' || outcome === 'refused') && asked)
     next.push(['Read and answer the question:', `drctl answer ${name} ${asked.number}`]);

@@ -49,7 +49,8 @@ function isHalfDone(step: StepState): boolean {
 function isNotBegun({ openQuestions, answers }: RunState, step: StepState): boolean {
   const isAnswered = answers.some((one) => one.step === step.id && one.answer.value === 'done');
   const isOpen = openQuestions.some(({ question }) => question.step === step.id);
-  return !hasEnded(step) && !isHalfDone(step) && !isOpen && !isAnswered;
+  // a step that runs once for each of a list is told by its keys
+  return step.keys === undefined && !hasEnded(step) && !isHalfDone(step) && !isOpen && !isAnswered;
 }
 
 function farText(step: StepState): string {

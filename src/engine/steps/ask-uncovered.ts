@@ -28,7 +28,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
     },
     text: loop.regressed
       ? regressedText(planned, context.recorder.state.steps[instance.id]?.regressed)
-      : movedText(planned, verdict, chosen),
+      : movedText(planned, verdict, chosen, context.approvals.of(instance.id, instance.step.id).items.length > 0),
     ...(chosen && {
       notes: {
         whenNo:
@@ -70,8 +70,10 @@ function regressedText(planned: PlannedStep, because: string | undefined): strin
   return `${planned.title}: this was done, ${why}. Do it again (${counted(changesOf(planned).length, 'change')})?`;
 }
 
-function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | undefined): string {
+function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | undefined, wasShown: boolean): string {
   if (verdict.covered) return planned.title;
+  if (verdict.why === 'moved' && !wasShown)
+    return `${planned.title}? The plan that you approved did not show this: ${counted(verdict.changes.length, 'change')}`;
   return verdict.why === 'riskier'
     ? `${planned.title}? ${chosen ? `${chosen.answered.answer.by} chose "${chosen.answered.answer.value}": ${chosen.means}` : 'Only now is it known what that changes'}`
     : `${planned.title}? It has changed since you approved it: ${counted(verdict.changes.length, 'change')} new or different`;
