@@ -15,6 +15,8 @@ import { notedReplicas } from './members.ts';
 /** What is not ready for an Argo CD that acts by itself, in words, by namespace. */
 export type Unfinished = Readonly<Record<string, readonly string[]>>;
 
+const STOPPED = 'is stopped until its turn';
+
 /** Why something that deploys to these namespaces may not go on yet; undefined where it may. */
 export function tooEarlyFor(
   name: string,
@@ -25,9 +27,12 @@ export function tooEarlyFor(
   const evidence = digestOf({ name: 'unfinished', found: [...waiting] });
   // as it can be typed
   const guard: Guard = { name: 'unfinished', object: name.replace(' ', '/'), evidence, overridable: true };
-  const next = [
-    'finish the recovery first. If it was aborted, start what "drctl status" lists as stopped workloads. If this run is not the recovery, do not start it, or pause and abort it. See what is not on its volume: drctl volumes',
-  ];
+  // to start a workload is right only once no claim waits
+  const next = waiting.every((one) => one.endsWith(STOPPED))
+    ? ['finish the recovery first. If it was aborted, start these workloads by the commands of: drctl status']
+    : [
+        'finish the recovery first, and start nothing by hand. If it was aborted, abort this run too, and run the recovery again. See what is not on its volume: drctl volumes',
+      ];
   return { guard, because: `too early for ${name}: ${waiting[0] ?? ''}${more}`, next };
 }
 
@@ -85,9 +90,7 @@ export async function unfinishedIn(
     });
     const stopped = (kind: string, found: readonly SetFacts[]): string[] =>
       found.flatMap((set) =>
-        notedReplicas(set) === undefined || set.replicas > 0
-          ? []
-          : [`${kind} ${namespace}/${set.name} is stopped until its turn`],
+        notedReplicas(set) === undefined || set.replicas > 0 ? [] : [`${kind} ${namespace}/${set.name} ${STOPPED}`],
       );
     return [namespace, [...waiting, ...stopped('StatefulSet', sets), ...stopped('Deployment', deployments)]];
   });

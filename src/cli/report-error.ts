@@ -80,7 +80,9 @@ function usageErrorOf(error: unknown): DrctlError | undefined {
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('See more help'));
   // a list of several has a heading, which says nothing by itself
-  const said = first.startsWith('The following error') ? others.join('; ') : [first, ...others].join(' ');
+  const whole = first.startsWith('The following error') ? others.join('; ') : [first, ...others].join(' ');
+  // oclif says this of each missing argument, whether that flag was given or not
+  const said = whole.replace(/ Note: --\S+.* allows? multiple values\..*$/, '');
   const meant = flagsMeantBy(error);
   return new DrctlError('BadUsage', 'user', `${said || 'these words are no command'}${meant}`, {
     nextSteps: [`drctl ${commandOf(process.argv.slice(2))}--help`],

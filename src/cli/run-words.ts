@@ -9,7 +9,9 @@ import { chooseHost, NO_IN_DRILL, widthOf } from './host-of.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { withPlaces } from './render/command.ts';
 import { holdsText } from './render/holds.ts';
+import { wrapped } from './render/layout.ts';
 import { printable } from './render/printable.ts';
+import { halfDoneLines } from './render/unfinished.ts';
 import { questionPage } from './render/question.ts';
 import { labelOfTarget } from './render/words.ts';
 import { requireBecause } from './session-flags.ts';
@@ -32,16 +34,20 @@ export async function wordCommand(run: string, word: Word, flags: WordFlags): Pr
 
 /** What it switched off stays off, and nothing will switch it on again by itself: it is said here, with the commands. */
 async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Promise<void> {
-  const { opened } = foldRun((await (await tools.store()).read(heard.run)).lines);
+  const state = foldRun((await (await tools.store()).read(heard.run)).lines);
+  const { opened } = state;
   const held = opened?.drill === undefined ? await heldOn(opened?.target.name, tools) : undefined;
   warnOfLeft(heard);
   if (flags.json) return document({ ...heard, word: 'abort', ...heldJson(held) });
   const width = widthOf(process.stdout);
   const off = held && held.holds.length + held.unseen.length > 0 ? holdsText(printable(held), width) : '';
   const nothing = held ? `Nothing on ${held.target} is switched off by drctl.\n` : '';
-  process.stdout.write(
-    `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.\n${off || nothing}`,
-  );
+  const lines = [
+    `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.`,
+    ...halfDoneLines(printable(state), width),
+    ...(held ? wrapped('To finish the work, run the same runbook again. It does what is still missing.', width) : []),
+  ];
+  process.stdout.write(`${lines.join('\n')}\n${off || nothing}`);
 }
 
 interface AnswerFlags extends WordFlags {

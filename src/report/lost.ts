@@ -1,4 +1,3 @@
-import { counted } from '../model/counted.ts';
 import type { RunState } from '../journal/fold.ts';
 import { leftoversOf } from './leftovers.ts';
 
@@ -12,7 +11,7 @@ export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' |
   if (kept === 0) return lost;
   return [
     ...lost,
-    `What was written to ${counted(kept, 'new volume')} is not copied back. drctl has kept ${kept === 1 ? 'it' : 'them'}.`,
+    `What was written to new volumes is not copied back. This run has set ${kept} aside, and kept ${kept === 1 ? 'it' : 'them'}.`,
   ];
 }
 

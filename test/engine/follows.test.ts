@@ -91,7 +91,7 @@ test('phases that need this one follow, each up to its own question, and so do t
     phase('beside', [step('g')]),
   ];
   const approvals = approved({ a: 'known', b: 'known', c: 'known', d: 'known', e: 'known', f: 'known', g: 'known' });
-  expect(followersOf('a', { phases, steps: {}, approvals })).toEqual(['do b', 'do e', 'do g']);
+  expect(followersOf('a', { phases, steps: {}, approvals })).toEqual(['do g', 'do b', 'do e']);
 });
 
 test('a to-do stops what is due after it, and nothing else', () => {

@@ -3,6 +3,7 @@ import { consequenceLines } from '../../engine/planning/foreseen.ts';
 import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
+import { labelOf } from '../../model/object-ref.ts';
 import { changesOf, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
@@ -101,20 +102,16 @@ function wrongTexts(steps: readonly PlannedStep[]): string[] {
 /** The parts with something to do, numbered. */
 function willDoTexts({ phases }: Plan): string[] {
   const open = phases.filter(({ steps }) => steps.some((step) => step.effect !== 'satisfied'));
-  return [...new Set(open.map(({ part, title }) => part ?? title))].map((text, at) => `${at + 1} ${text}`);
+  const isBlocked = open.some(({ steps }) => steps.some(({ effect }) => effect === 'blocked'));
+  return [...Map.groupBy(open, ({ part, title }) => part ?? title)].map(([text, all], at) => {
+    const waits = isBlocked && !all.some(({ steps }) => steps.some(({ protects }) => protects));
+    return `${at + 1} ${text}${waits ? ' (waits for the block)' : ''}`;
+  });
 }
 
 function worstTexts(steps: readonly PlannedStep[]): string[] {
   const changes = steps.flatMap((step) => changesOf(step));
-  const [asked, atOnce] = [true, false].map((isGated) =>
-    deedsOf(steps.filter(({ gate }) => (gate !== undefined) === isGated).flatMap((step) => changesOf(step)))
-      .filter(({ risk }) => risk !== 'safe')
-      .map((deed) => ({ ...deed, text: `${isGated ? 'Asks first: ' : ''}${deed.text}` })),
-  );
-  // two steps may plan the same change: only the first one will make it
-  const isAsked = ({ text }: Deed): boolean =>
-    asked?.some((one) => one.text === `Asks first: ${text}`) === true && !isFirstUngated(text, steps);
-  const bad = [...(atOnce ?? []).filter((deed) => !isAsked(deed)), ...(asked ?? [])];
+  const bad = worstDeeds(steps);
   const followed = consequenceLines(changes).map((line) => `${line.charAt(0).toUpperCase()}${line.slice(1)}`);
   const deletes = bad.some((deed) => deed.deletes);
   const hidden = steps.filter(
@@ -129,8 +126,30 @@ function worstTexts(steps: readonly PlannedStep[]): string[] {
   ].map((text) => `${text}.`);
 }
 
-function isFirstUngated(text: string, steps: readonly PlannedStep[]): boolean {
-  return steps.find((step) => deedsOf(changesOf(step)).some((deed) => deed.text === text))?.gate === undefined;
+/** What is not safe, each with when it comes. Two steps may plan the same change: only the first one will make it. */
+function worstDeeds(steps: readonly PlannedStep[]): Deed[] {
+  const firstGate = steps.findIndex(({ gate, effect }) => gate !== undefined && effect === 'changes');
+  const whenOf = ({ gate }: PlannedStep, at: number): string =>
+    gate === undefined ? (firstGate >= 0 && at > firstGate ? 'Later: ' : '') : 'Asks first: ';
+  const known = new Set<string>();
+  const found = steps.flatMap((step, at) => {
+    const own = changesOf(step)
+      .filter(({ risk }) => risk !== 'safe')
+      .map((change) => ({
+        change,
+        when: whenOf(step, at),
+        key: JSON.stringify([labelOf(change.object), change.before, change.after]),
+      }))
+      .filter(({ key }) => !known.has(key));
+    for (const { key } of own) known.add(key);
+    return own;
+  });
+  return ['', 'Asks first: ', 'Later: '].flatMap((when) =>
+    deedsOf(found.filter((one) => one.when === when).map(({ change }) => change)).map((deed) => ({
+      ...deed,
+      text: `${when}${deed.text}`,
+    })),
+  );
 }
 
 /** What cannot be planned yet may delete something, as far as its action can: then only the first steps are known to be harmless. */

@@ -35,6 +35,14 @@ export function unfinishedLines(state: RunState, width: number): string[] {
   ];
 }
 
+/** Of a run that has ended. */
+export function halfDoneLines(state: RunState, width: number): string[] {
+  const texts = Object.values(state.steps)
+    .filter(isHalfDone)
+    .map((step) => `${titleOfStep(state, step.id)}: ${farText(step)}. The rest of this step is NOT done.`);
+  return section('HALF DONE', texts, width);
+}
+
 /** What a run waits for, where the lines above do not say it. */
 export function waitingTexts(state: RunState, waitingFor: readonly string[]): string[] {
   const said = Object.values(state.steps).filter((step) => isHalfDone(step) || isNotBegun(state, step));

@@ -33,11 +33,12 @@ export function followersOf(step: string, ahead: Ahead): string[] {
     }
     for (const next of phases) if (!begun.has(next.id) && next.needs.includes(phase.id)) enter(next, next.steps);
   };
-  enter(own, own.steps.slice(own.steps.findIndex(({ id }) => id === step) + 1));
+  begun.add(own.id);
   // a step that is blocked is asked about before the run begins its phases
   for (const phase of phases)
     if (!begun.has(phase.id) && phase.needs.length === 0 && phase.steps.every(({ id }) => !ahead.steps[id]))
       enter(phase, phase.steps);
+  enter(own, own.steps.slice(own.steps.findIndex(({ id }) => id === step) + 1));
   return found;
 }
 

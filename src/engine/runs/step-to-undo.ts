@@ -27,7 +27,9 @@ export function stepToUndo(
   const what = name === undefined ? 'name the step to undo' : `the run has begun no step "${name}"`;
   const which =
     commands.length === 0 ? 'It has done nothing that drctl can undo' : 'These have changes with a way back';
-  throw new DrctlError('UnknownStep', 'user', `${what}. ${which}`, { nextSteps: commands.toReversed() });
+  throw new DrctlError(name === undefined ? 'WhichStep' : 'UnknownStep', 'user', `${what}. ${which}`, {
+    nextSteps: commands.toReversed(),
+  });
 }
 
 /** As the question of the step has said it: not where it deletes, or has effects that drctl cannot see. */
