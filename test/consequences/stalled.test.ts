@@ -149,7 +149,7 @@ test.each([
     });
     const volumes = [{ name: 'files', persistentVolumeClaim: { claimName: 'uploads' } }];
     const web = make('apps/v1 Deployment shop/web', { spec: { replicas: 1, template: { spec: { volumes } } } });
-    expect(after([volume, web], patching(web, { spec: { replicas: 0 } }))).toEqual(
+    expect(after([make('v1 Namespace shop'), volume, web], patching(web, { spec: { replicas: 0 } }))).toEqual(
       ['PersistentVolume left: lost, maybe'].slice(0, count),
     );
   },

@@ -34,8 +34,10 @@ describe('Velero deletes a backup', () => {
     ['provider', { provider: 'gcp' }, LOST],
     ['access mode', { accessMode: 'ReadOnly' }, []],
   ])('or not, when its location gets another %s', (_, spec, expected) => {
-    expect(after([backup(), location()], patching(location(), { spec }))).toEqual(expected);
-    expect(after([backup(undefined, 'other'), location()], patching(location(), { spec }))).toEqual([]);
+    // the new place may hold backups of its own
+    const unknown = expected.length === 0 ? [] : ['Backup velero/*: unknown, maybe'];
+    expect(after([backup(), location()], patching(location(), { spec }))).toEqual([...unknown, ...expected]);
+    expect(after([backup(undefined, 'other'), location()], patching(location(), { spec }))).toEqual(unknown);
   });
 
   test('that expired while its location was read-only, once that is writable', () => {

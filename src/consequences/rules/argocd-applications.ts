@@ -3,6 +3,7 @@ import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { isCompared, isComparedOfLate } from './argocd-comparison.ts';
@@ -18,6 +19,7 @@ import {
   trackedBy,
   type Managed,
 } from './argocd-resources.ts';
+import { claimsOutside, policyOf } from './stateful-set-claims.ts';
 
 export const ARGO = 'argoproj.io';
 
@@ -117,19 +119,28 @@ function unkept(was: Thing, is: Thing, view: ClusterView): Reaction[] {
     }));
 }
 
-/** A claim that is made with the label of an Application, as charts write it, is taken for a part of that, and pruned. */
+/**
+ * What is made with the mark of an Application, as charts and dumps have it, is taken for a part of that, and pruned. A StatefulSet takes its claims
+ * along then, where it says so.
+ */
 function prunedAtOnce(made: Thing, view: ClusterView): Reaction[] {
-  if (!isKind(made, '', 'PersistentVolumeClaim') || isKept(made, 'Prune')) return [];
-  if (trackedBy(made) === undefined && !goesByLabel(view)) return [];
+  const isClaim = isKind(made, '', 'PersistentVolumeClaim');
+  if (!(isClaim || isKind(made, 'apps', 'StatefulSet') || isKind(made, '', 'PersistentVolume'))) return [];
+  if (isKept(made, 'Prune') || (trackedBy(made) === undefined && !goesByLabel(view))) return [];
+  const along = policyOf(made, 'whenDeleted') === 'Delete' ? claimsOutside(made, 0, view) : [];
+  const atStake = isClaim ? [made] : [made, ...along].filter((one) => dataOf(one, view) === 'lost');
+  if (atStake.length === 0) return [];
   return view
     .ofKind(ARGO, 'Application')
     .filter((one) => pruningOf(one) !== undefined && marks(one, made, view) && isMissingIn(one, made))
-    .map((one) => ({
-      thing: made,
-      through: `it bears the mark of ${nameOf(one)}, whose source does not have it, and which prunes it at once: protect-data first`,
-      data: 'unknown',
-      may: true,
-    }));
+    .flatMap((one) =>
+      atStake.map((thing): Reaction => ({
+        thing,
+        through: `${thing === made ? 'it' : nameOf(made)} bears the mark of ${nameOf(one)}, whose source does not have it, and which prunes it at once: protect-data first`,
+        data: 'unknown',
+        may: true,
+      })),
+    );
 }
 
 /** Whether the last comparison of an Application says that its source does not have this object. */

@@ -67,7 +67,11 @@ function search(value: unknown, found: Set<string>): void {
 const EVERYBODY = /^system:(?:anonymous|unauthenticated|authenticated|serviceaccounts)$/;
 /** What Kubernetes itself gives to everybody. */
 const HARMLESS = new Set(['system:basic-user', 'system:discovery', 'system:public-info-viewer']);
-const ADMINISTRATOR = new Set(['cluster-admin', 'system:masters']);
+const ADMINISTRATOR = new Set([
+  'cluster-admin',
+  'system:masters',
+  'system:controller:clusterrole-aggregation-controller',
+]);
 
 function bindingOpenings(binding: unknown): string[] {
   const role = textAt(binding, 'roleRef', 'name') ?? '';
@@ -87,7 +91,7 @@ function roleOpenings(role: unknown): string[] {
   if (isWide) return ['everybody who has this role may do everything'];
   const rules = listAt(role, 'rules');
   const verbs = new Set(rules.flatMap(verbsOf));
-  const resources = new Set(rules.flatMap((rule) => listAt(rule, 'resources')));
+  const resources = new Set(rules.flatMap(resourcesOf));
   const labels = Object.keys(fieldOf(role, 'metadata', 'labels') ?? {});
   const isAdded = labels.some((key) => key.startsWith('rbac.authorization.k8s.io/aggregate-to-'));
   return [
@@ -111,6 +115,13 @@ function verbsOf(rule: unknown): unknown[] {
     ...(isRbac && has(/^(?:(?:cluster)?roles|\*)$/) ? ['escalate', 'bind'] : []),
     ...(has(/^(?:users|groups)$/) ? ['impersonate'] : []),
   ];
+}
+
+/** `*` in the core group has the subresources too. */
+function resourcesOf(rule: unknown): unknown[] {
+  const resources = listAt(rule, 'resources');
+  const isCore = listAt(rule, 'apiGroups').some((one) => one === '' || one === '*');
+  return [...resources, ...(isCore && resources.includes('*') ? ['secrets', 'nodes/proxy'] : [])];
 }
 
 const REACHING: Readonly<Record<string, string>> = {

@@ -3,7 +3,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
-import { claimsOutside, deletesWhenScaled, membersOf } from './stateful-set-claims.ts';
+import { claimsOutside, deletesWhenScaled, membersOf, policyOf } from './stateful-set-claims.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
 export interface HeldBack {
@@ -14,6 +14,8 @@ export interface HeldBack {
   readonly stuck: string;
   /** Why the data goes then; a sentence without its full stop. */
   readonly why: string;
+  /** It waits for something to go, so the end of a pod may be enough. */
+  readonly byEnds?: boolean;
 }
 
 const ROLLOUT = 'a rollout or a scale-down';
@@ -27,7 +29,7 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
         : 'The claim is Terminating, and goes when its pod is replaced';
     return { thing, namespaces: [thing.object.metadata.namespace ?? ''], stuck: ROLLOUT, why };
   });
-  const known = FOUND.get(view) ?? [...withoutClaim(view), ...toBePruned(view)];
+  const known = FOUND.get(view) ?? [...withoutClaim(view), ...toBePruned(view), ...toBeDeleted(view)];
   FOUND.set(view, known);
   const others = known.flatMap((one) => {
     const thing = view.find(one.thing);
@@ -54,10 +56,19 @@ export function keptByPods(view: ClusterView): Thing[] {
  * VolumeFailedDelete).
  */
 function withoutClaim(view: ClusterView): HeldBack[] {
+  // a namespace that is gone has no pods
+  const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
   return view.ofKind('', 'PersistentVolume').flatMap((thing) => {
     const [namespace, name] = ['namespace', 'name'].map((field) => textAt(thing.object, 'spec', 'claimRef', field));
     const isLeft = ['Released', 'Failed'].includes(textAt(thing.object, 'status', 'phase') ?? '');
-    if (!isLeft || namespace === undefined || name === undefined || dataOf(thing, view) !== 'lost') return [];
+    if (
+      !isLeft ||
+      namespace === undefined ||
+      !there.has(namespace) ||
+      name === undefined ||
+      dataOf(thing, view) !== 'lost'
+    )
+      return [];
     const why = `Its claim ${name} is gone, and its policy is Delete. The disk goes when no pod has it any more`;
     return [{ thing, namespaces: [namespace], stuck: ROLLOUT, why }];
   });
@@ -76,7 +87,7 @@ function toBePruned(view: ClusterView): HeldBack[] {
     const namespaces = [...new Set(resources.flatMap((one) => textAt(one, 'namespace') ?? []))];
     return managedBy(application, view)
       .filter(({ prunable, seen, thing }) => prunable && seen && !isKept(thing, 'Prune'))
-      .flatMap(({ thing }) => (isKind(thing, '', 'Namespace') ? claimsIn(thing, view) : [thing]))
+      .flatMap(({ thing }) => withClaims(thing, view))
       .map((thing) => ({
         thing,
         namespaces,
@@ -84,6 +95,29 @@ function toBePruned(view: ClusterView): HeldBack[] {
         why: 'It has left the source, and that sync prunes it. protect-data stops Argo CD',
       }));
   });
+}
+
+/** Argo CD deletes what an Application deployed wave by wave, and waits while anything of it is Terminating (`finalizeApplicationDeletion`). */
+function toBeDeleted(view: ClusterView): HeldBack[] {
+  return view
+    .terminating()
+    .filter((one) => isKind(one, 'argoproj.io', 'Application'))
+    .filter(({ object }) => object.metadata.finalizers?.some((one) => one.startsWith('resources-finalizer.')))
+    .flatMap((application) => {
+      const managed = managedBy(application, view).filter(({ seen, thing }) => seen && !isKept(thing, 'Delete'));
+      const namespaces = [...new Set(managed.flatMap(({ thing }) => thing.object.metadata.namespace ?? []))];
+      const why = 'It goes with that Application. protect-data ends the deletion';
+      return managed
+        .flatMap(({ thing }) => withClaims(thing, view))
+        .filter(({ object }) => object.metadata.deletionTimestamp === undefined)
+        .map((thing) => ({ thing, namespaces, stuck: `the deletion of ${nameOf(application)}`, why, byEnds: true }));
+    });
+}
+
+/** The claims that go with an object, or the object itself. */
+function withClaims(thing: Thing, view: ClusterView): Thing[] {
+  if (isKind(thing, '', 'Namespace')) return claimsIn(thing, view);
+  return policyOf(thing, 'whenDeleted') === 'Delete' ? claimsOutside(thing, 0, view) : [thing];
 }
 
 function claimsIn(namespace: Thing, view: ClusterView): Thing[] {

@@ -37,8 +37,19 @@ export function mayEndStall({ object, before, after }: Change): boolean {
  */
 export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   const { is } = event;
-  if (!is || !mayGoOn(event, is)) return [];
-  return heldBackIn(view)
+  return is && mayGoOn(event, is) ? askedAbout(heldBackIn(view), is) : [];
+}
+
+/** A deletion waits for a claim that only a pod still keeps, or for that pod. */
+export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
+  return askedAbout(
+    heldBackIn(view).filter(({ byEnds }) => byEnds),
+    workload,
+  );
+}
+
+function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {
+  return held
     .filter((one) => one.thing.endpoint === is.endpoint && isNear(is, one))
     .map(({ thing, stuck, why }) => {
       const through = `${nameOf(is)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;

@@ -31,9 +31,18 @@ function concernsMembers(change: Change): boolean {
 function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!is || !deletesWhenScaled(is)) return [];
   if (!was) return adopted(is, view);
-  if (endOf(is) >= endOf(was) && startOf(is) <= startOf(was)) return [];
+  if (endOf(is) >= endOf(was) && startOf(is) <= startOf(was)) return takenUp(was, is, view);
   const through = `StatefulSet ${textAt(is.object, 'metadata', 'name') ?? ''} deletes the claims of members that are scaled away (whenScaled: Delete)`;
   return claimsOutside(is, membersOf(is), view).map((thing) => ({ thing, through }));
+}
+
+/** A claim that is left over is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
+function takenUp(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  if (membersOf(is) <= membersOf(was)) return [];
+  const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+  return claimsOutside(was, membersOf(was), view)
+    .filter((claim) => hasMemberWith(claim, is) && dataOf(claim, view) === 'lost')
+    .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
 /** A set that was deleted with `--cascade=orphan` has left its pods: made anew, it adopts them, and ends those that are too many. */

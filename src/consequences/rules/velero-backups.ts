@@ -27,10 +27,11 @@ export const veleroBackups: ConsequenceRule = {
       return view
         .ofKind(GROUP, 'BackupStorageLocation')
         .filter(({ object }) => textAt(object, 'spec', 'accessMode') !== 'ReadOnly')
-        .flatMap((location) => overdue(location, view, 'Velero runs again'));
+        .flatMap((location) => [...overdue(location, view, 'Velero runs again'), ...unlisted(location, view)]);
     const thing = event.was ?? event.is;
     if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event), ...begunAgain(event)];
-    if (thing && isKind(thing, GROUP, 'BackupStorageLocation')) return lostWithLocation(event, view);
+    if (thing && isKind(thing, GROUP, 'BackupStorageLocation'))
+      return [...lostWithLocation(event, view), ...opensBucket(event, view)];
     if (event.is && isKind(event.is, GROUP, 'Restore')) return overwritten(event.is, view);
     return [];
   },
@@ -89,12 +90,40 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
       ? [...gone, ...lastCopies(was, view)].map((one) => ({ ...one, data: 'unknown', may: true }))
       : gone;
   }
-  const isMoved = is && PLACE.some((path) => !same(fieldOf(was.object, ...path), fieldOf(is.object, ...path)));
-  if (is && isMoved !== true) return [];
+  if (is && !isMoved(was, is)) return [];
   const through = is
     ? `Velero forgets backups that are no longer in ${nameOf(was)}`
     : `it is kept in ${nameOf(was)}, and goes with it`;
   return backupsIn(was, view).map((thing) => ({ thing, through }));
+}
+
+/** A location is made, pointed at another bucket, or made writable. */
+function opensBucket({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
+  if (!is || textAt(is.object, 'spec', 'accessMode') === 'ReadOnly') return [];
+  if (!was || isMoved(was, is)) return [unknownBackups(is)];
+  // what drctl has made read-only, Velero had open before
+  return isOpened(was, is) && !isHeld(was) ? unlisted(was, view) : [];
+}
+
+/** Velero has never read this bucket. */
+function unlisted(location: Thing, view: ClusterView): Reaction[] {
+  const isRead = textAt(location.object, 'status', 'lastSyncedTime') !== undefined;
+  return isRead || backupsIn(location, view).length > 0 ? [] : [unknownBackups(location)];
+}
+
+/** Velero makes a Backup for each one that it finds in a bucket, and then treats it as its own. */
+function unknownBackups({ endpoint, object }: Thing): Reaction {
+  const { name, namespace = '' } = object.metadata;
+  return {
+    thing: { endpoint, object: { apiVersion: `${GROUP}/v1`, kind: 'Backup', metadata: { namespace, name: '*' } } },
+    through: `the bucket of storage location ${name} may hold backups that this cluster does not list yet, and Velero deletes those that have expired. Give it accessMode: ReadOnly until you have seen them`,
+    data: 'unknown',
+    may: true,
+  };
+}
+
+function isMoved(was: Thing, is: Thing): boolean {
+  return PLACE.some((path) => !same(fieldOf(was.object, ...path), fieldOf(is.object, ...path)));
 }
 
 function isOpened(was: Thing, is: Thing): boolean {

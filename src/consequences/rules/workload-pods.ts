@@ -7,7 +7,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { heldBackIn } from './held-back.ts';
-import { afterStall, mayEndStall } from './stalled.ts';
+import { afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
 import { claimsOutside, membersOf } from './stateful-set-claims.ts';
 
 const WORKLOADS = new Set(['Node', 'Pod', 'StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']);
@@ -41,7 +41,7 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   }));
   const through = `it is being deleted already, and only pods of ${nameOf(was)} keep it`;
   const leaving = leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }));
-  return [...owned, ...leaving, ...volumesInUse(was, view)];
+  return [...owned, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
 }
 
 /** Volumes whose claim is gone already, and that a pod of this workload may still have attached. */
