@@ -273,7 +273,7 @@ phases:
         with:
           instruction: >-
             Read one known record of ZooKeeper, one of etcd and one of Kafka, and compare them with what you know from before the
-            outage. If one is wrong or missing, answer no: users stay out. Storage starts later
+            outage. If one is wrong or missing, answer no: users stay out
           evidence: ['What you read, and when it was written']
       - id: writes
         title: Create Deployment writes, if it is missing
@@ -371,7 +371,7 @@ phases:
           choose:
             question: What should happen to the tasks that were missed since the incident start?
             answers:
-              expire: They fail. Customers see them as failed. You confirm that before tasks start.
+              expire: They fail. Customers see them as failed. This needs a second yes.
               run: All of them run now, one after the other.
       - id: expire
         title: Let missed tasks fail

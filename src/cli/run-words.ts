@@ -45,7 +45,9 @@ async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Prom
   const lines = [
     `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.`,
     ...halfDoneLines(printable(state), width),
-    ...(held ? wrapped('To finish the work, run the same runbook again. It does what is still missing.', width) : []),
+    ...(held
+      ? wrapped('To finish the work, run the same runbook again. It looks first, and shows its plan.', width)
+      : []),
   ];
   process.stdout.write(`${lines.join('\n')}\n${off || nothing}`);
 }

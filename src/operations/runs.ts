@@ -104,7 +104,11 @@ export async function findRun(
     'WhichRun',
     'user',
     `${open.length} runs are unfinished: ${open.map((one) => one.run).join(', ')}`,
-    { nextSteps: ['name one of them'] },
+    {
+      nextSteps: open.map(
+        (one) => `drctl status ${shortRun(one.run)} # ${one.runbook} on ${one.target}, ${one.outcome}`,
+      ),
+    },
   );
 }
 

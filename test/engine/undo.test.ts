@@ -60,6 +60,16 @@ describe('undo', () => {
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
   });
 
+  it('of a step that wanted the name of the target wants it again before the step is repeated', async () => {
+    const gate = { at: 'before', confirm: 'type-target' } as const;
+    const bench = new Bench(runbookOf({ p: { a: { gate }, m: { gate: { at: 'before', confirm: true } } } }));
+    await bench.run({ script: (question) => (question.step === 'm' ? 'no' : 'yes') });
+    await undo(bench, 'a');
+    await bench.resume({ script: (question) => (question.kind === 'type-target' ? 'no' : 'yes') });
+    expect(bench.host.questions).toEqual(['a:moved', 'a:type-target']);
+    expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
+  });
+
   it('keeps the proof of the run until something is really undone', async () => {
     const bench = new Bench(runbookOf({ p: { a: { uses: 'toy/bring' } } }));
     await bench.run();

@@ -16,7 +16,7 @@ export function leftText(run: string, state: RunState, look: Look): string {
   const isDrill = state.opened?.drill !== undefined;
   const lines = [
     ...headline(`${leftTitle(state).toUpperCase()}  ${titleOf(state)}`, `${isDrill ? 'DRILL' : 'run'} ${name}`, look),
-    ...(left.length === 0 ? ['Nothing.'] : []),
+    ...(left.length === 0 ? ['Nothing of this run. An earlier run has a report of its own: see drctl runs.'] : []),
     ...(left.length > 0 && isDrill ? wrapped(OF_A_DRILL, width) : []),
     ...(left.length > 0 && !isDrill && !isOver(state) ? resumeLines(name, width) : []),
     ...[...alike.values()].flatMap((all) => ['', ...groupLines(all, width)]),

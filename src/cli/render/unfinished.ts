@@ -20,7 +20,8 @@ export function unfinishedLines(state: RunState, width: number): string[] {
     ...about(
       'HALF DONE',
       isHalfDone,
-      (step) => `: ${farText(step)}. A resume does the rest that was approved, also deletions, without asking again`,
+      (step) =>
+        `: ${farText(step)}. A resume does the rest that was approved without asking again, also if that deletes`,
     ),
     ...about(
       'NOT BEGUN',

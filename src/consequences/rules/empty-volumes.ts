@@ -29,7 +29,7 @@ export const emptyVolumes: ConsequenceRule = {
       return [
         empty(
           is,
-          `${nameOf(first.volume)}${others} still has the data of ${first.claim} and would not be used${isKind(is, '', 'Namespace') ? ', as Argo CD deploys into it by itself: protect-data first' : ': pv/rebind first'}`,
+          `${nameOf(first.volume)}${others} was a volume of ${first.claim}, may have its data, and would not be used${isKind(is, '', 'Namespace') ? ', as Argo CD deploys into it by itself: protect-data first' : ': pv/rebind first'}`,
         ),
       ];
     }

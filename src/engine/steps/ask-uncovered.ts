@@ -50,10 +50,28 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
     return 'stopped';
   }
   if (loop.regressed) {
+    if (!(await typedAgain(planned, loop))) return 'stopped';
     await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
     loop.begunAgain();
   }
   return 'covered';
+}
+
+/** What wanted the name of the target the first time wants it again. False: the run drains. */
+async function typedAgain(planned: PlannedStep, { instance, context }: StepLoop): Promise<boolean> {
+  const { gate } = instance.step;
+  if (gate?.at !== 'before' || gate.confirm !== 'type-target') return true;
+  const after = context.recorder.state.steps[instance.id]?.endedSeq ?? 0;
+  return context.asker.agrees(
+    {
+      kind: 'type-target',
+      planned,
+      about: { step: instance.id, changes: changesOf(planned), after },
+      text: `Once more: ${gate.message ?? `${planned.title}?`}`,
+      typed: context.target.name,
+    },
+    `"no" at ${planned.title}; it was not done again`,
+  );
 }
 
 const AGAIN: readonly Choice[] = [
