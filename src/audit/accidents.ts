@@ -166,7 +166,8 @@ function deletedBy({ effect, object, data }: Consequence, view: ClusterView): De
   if (kind !== 'PersistentVolumeClaim' && kind !== 'StatefulSet') return undefined;
   const thing = view.withUid(object.uid ?? '');
   if (thing ? isLeaving(thing) : !view.closed.has(namespace)) return undefined;
-  return { kind, namespace, name, isLost: data === 'lost' };
+  // where its volume is deleted first, the consequence has no data any more
+  return { kind, namespace, name, isLost: data === 'lost' || (thing !== undefined && dataOf(thing, view) === 'lost') };
 }
 
 function isLeaving(thing: Thing): boolean {

@@ -328,3 +328,14 @@ it('says where an option of the Application may keep a claim, and counts no Kust
   const { weaknesses } = await audit(stillWorld({ objects: [...places, app, far, ...disk('shop/a')] }));
   expect(weaknesses[0]?.by).toEqual([expect.stringContaining('(not if your Argo CD reads Prune=false')]);
 });
+
+it('says that a disk goes where an Application deploys its volume too, and prunes that first', async () => {
+  const resources = [
+    { version: 'v1', kind: 'PersistentVolume', name: 'pv-shop-a' },
+    listed('PersistentVolumeClaim', 'a'),
+  ];
+  const { weaknesses } = await audit(
+    stillWorld({ objects: [...places, application({ resources }), ...disk('shop/a')] }),
+  );
+  expect(weaknesses).toMatchObject([{ id: 'deletion shop', by: [expect.stringContaining('prunes')] }]);
+});

@@ -26,7 +26,12 @@ export const backups: AuditRule = {
           severity: 'warning' as const,
           text: `${nameOf(schedule)} makes no good backup any more: ${why.text}.`,
           by: [],
-          check: commandLine(['kubectl', 'get', 'backups.velero.io', ...own]),
+          check: [
+            ['schedules.velero.io', '-n', namespace, name],
+            ['backups.velero.io', ...own],
+          ]
+            .map((words) => commandLine(['kubectl', 'get', ...words]))
+            .join('; '),
           fix: [why.fix],
         },
       ];
