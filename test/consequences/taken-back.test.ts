@@ -15,7 +15,7 @@ test.each([
   ['Delete', 'Retain', []],
   ['Retain', 'Delete', []],
 ] as const)(
-  'a new member takes up a claim that was left over: whenScaled %s, policy %s',
+  'a new member takes up the claim of an earlier one: whenScaled %s, policy %s',
   (whenScaled, policy, found) => {
     const spec = { replicas: 1, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenScaled } };
     const set = make('apps/v1 StatefulSet shop/db', { spec });

@@ -36,7 +36,7 @@ function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   return claimsOutside(is, membersOf(is), view).map((thing) => ({ thing, through }));
 }
 
-/** A claim that is left over is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
+/** A claim of an earlier member is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
 function takenUp(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (membersOf(is) <= membersOf(was)) return [];
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
