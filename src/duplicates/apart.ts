@@ -49,6 +49,8 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
   const whyItself = (collision: Collision): string | undefined => {
     if (isArgoObject(collision) && /[A-Z_]/.test(collision.name) && collision.manifests.every(({ owner }) => !owner))
       return 'Kubernetes takes no such name: these may be templates';
+    if (collision.name.includes('<') && collision.manifests.every(({ owner }) => !isManaged(owner)))
+      return 'Kubernetes takes no such name: these may be templates';
     if (collision.manifests.some(({ isConditional }) => isConditional))
       return 'a condition of the chart may leave one out';
     if (collision.manifests.every(({ isNamedByValues }) => isNamedByValues))

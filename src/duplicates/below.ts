@@ -16,6 +16,6 @@ export function belowAmong(manifests: readonly Manifest[]): (deployer: Manifest)
 }
 
 /** Each cluster of a repository may have a Kustomization of the same name. */
-function keyOf(root: string, { label, home, server }: Owner): string {
-  return [root, label, home, server].join('\0');
+function keyOf(root: string, { label, home, server, cluster }: Owner): string {
+  return [root, label, home, server, cluster].join('\0');
 }

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { deploymentsOf, labelOf } from './deployments.ts';
+import { deploymentsOf, labelOf, syncedBy } from './deployments.ts';
 import type { Layout } from './layout.ts';
 import type { Manifest } from './manifest.ts';
 
@@ -19,7 +19,10 @@ export function clusterFolders(
       (other) => labelOf(other) !== labelOf(one) && folders.some((folder) => other.file.startsWith(`${folder}/`)),
     );
   };
-  const alone = deployers.filter((one) => !one.owner && !one.made && !isDeployed(one) && leadsOn(one));
+  // a cluster has one FluxInstance, though what that syncs mostly deploys it again
+  const alone = deployers.filter(
+    (one) => !one.owner && !one.made && (syncedBy(one) !== undefined || !isDeployed(one)) && leadsOn(one),
+  );
   return [...Map.groupBy(alone, labelOf).values()].flatMap((group) => {
     const folders = group.map((one) => ownFolder(one, layout));
     const isApart = folders.every(

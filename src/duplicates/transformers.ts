@@ -16,14 +16,14 @@ export interface Transformers {
 const HARMLESS = /^(?:Annotations|Label)/;
 const OF_CONTENT = /^(?:ImageTag|ReplicaCount|ValueAdd|Replacement|PatchTransformer|PatchJson6902|IAMPolicy)/;
 
-/** The transformers of a file that a kustomization names under `transformers`: they work after its own fields. */
-export function transformersOf(text: string): Transformers {
+/** The transformers of a file that a kustomization names under `transformers`: they work after its own fields. `namespace` replaces their own. */
+export function transformersOf(text: string, namespace?: string): Transformers {
   const patches: Patch[] = [];
   const notRun: string[] = [];
   for (const { value } of parseText(text).documents) {
     if (!isJsonObject(value)) continue;
     const kind = textOf(value['kind']) ?? '';
-    const naming = textOf(value['apiVersion']) === 'builtin' ? namingOf(kind, value) : undefined;
+    const naming = textOf(value['apiVersion']) === 'builtin' ? namingOf(kind, value, namespace) : undefined;
     if (naming) patches.push((one) => (isMeant(one, value, naming) ? named(one, naming) : one));
     else if (OF_CONTENT.test(kind)) patches.push((one) => edited(one, NOT_KNOWN));
     else if (!HARMLESS.test(kind)) notRun.push(kind);
@@ -31,7 +31,7 @@ export function transformersOf(text: string): Transformers {
   return { patches, notRun };
 }
 
-function namingOf(kind: string, value: JsonObject): Naming | undefined {
+function namingOf(kind: string, value: JsonObject, given: string | undefined): Naming | undefined {
   const [namePrefix = '', nameSuffix = ''] = [textOf(value['prefix']), textOf(value['suffix'])];
   const metadata = isJsonObject(value['metadata']) ? value['metadata'] : {};
   switch (kind) {
@@ -40,7 +40,7 @@ function namingOf(kind: string, value: JsonObject): Naming | undefined {
     case 'PrefixSuffixTransformer':
       return { ...NO_NAMING, namePrefix, nameSuffix };
     case 'NamespaceTransformer':
-      return { ...NO_NAMING, namespace: textOf(metadata['namespace']) ?? textOf(value['namespace']) ?? '' };
+      return { ...NO_NAMING, namespace: given ?? textOf(metadata['namespace']) ?? textOf(value['namespace']) ?? '' };
     default:
       return undefined;
   }

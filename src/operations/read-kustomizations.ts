@@ -109,8 +109,8 @@ async function readOne(file: ManifestFile, from: ManifestFiles): Promise<Kustomi
   const transformers: Patch[] = [];
   const notSeen = [...one.notSeen];
   for (const source of one.transformerSources) {
-    const found = await textOf(source, from);
-    const { patches: changes, notRun } = transformersOf(found ?? '');
+    const { text: found, namespace } = await transformerIn(source, from);
+    const { patches: changes, notRun } = transformersOf(found ?? '', namespace);
     transformers.push(...changes);
     const names = found === undefined ? [basename(source.path ?? '')] : notRun;
     notSeen.push(...names.map((name) => `drctl does not run its transformer ${name}`));
@@ -121,6 +121,30 @@ async function readOne(file: ManifestFile, from: ManifestFiles): Promise<Kustomi
     replacements.push(...[document?.value].flat().filter(isJsonObject));
   }
   return { ...one, patches, transformers, replacements, missing, notSeen };
+}
+
+/** Folders that name each other end here. */
+const DEEPEST = 4;
+
+/** A folder stands for what its kustomization builds. Its `namespace` is then that of a NamespaceTransformer. One with patches is not read. */
+async function transformerIn(
+  source: Pick<PatchSource, 'text' | 'path'>,
+  from: ManifestFiles,
+  depth = 0,
+): Promise<{ readonly text: string | undefined; readonly namespace?: string }> {
+  const { path } = source;
+  const text = await textOf(source, from);
+  if (text !== undefined || path === undefined || depth > DEEPEST) return { text };
+  const file = await findFirst(
+    KUSTOMIZATION_FILES.map((name) => join(path, name)),
+    from,
+  );
+  const one = file && kustomizationOf(file.shown, await from.read(file).catch(() => ''));
+  if (!one || one.patchSources.length + one.components.length > 0) return { text: undefined };
+  const parts = await Promise.all(one.resources.map((part) => transformerIn({ path: part }, from, depth + 1)));
+  if (parts.some((part) => part.text === undefined)) return { text: undefined };
+  const namespace = one.naming.namespace || parts.find((part) => part.namespace)?.namespace;
+  return { text: parts.map((part) => part.text).join('\n---\n'), ...(namespace && { namespace }) };
 }
 
 async function textOf(

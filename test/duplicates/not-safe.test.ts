@@ -147,3 +147,32 @@ it('folders that are named as versions may be alternatives', async () => {
   const files = { 'op/v1.0.0/crds/a.yaml': claim('a'), 'op/v2.0.0/crds/a.yaml': claim('b') };
   expect(await findingsOf(files)).toEqual([expect.stringMatching(/^possible /)]);
 });
+
+it('a claim that leaves one of two clusters is deleted there, where each has a FluxInstance', async () => {
+  const cluster = (name: string): Files => ({
+    [`k8s/${name}/apps/instance.yaml`]: `${manifest('fluxcd.controlplane.io/v1', 'FluxInstance', 'flux', 'flux-system')}spec: {sync: {url: 'https://git.example.com/deploy', path: k8s/${name}/config}}\n`,
+    [`k8s/${name}/config/apps.yaml`]: flux('apps', `./k8s/${name}/apps`),
+  });
+  const after = { ...cluster('main'), ...cluster('staging'), 'k8s/staging/apps/data.yaml': claim() };
+  const before = { ...after, 'k8s/main/apps/data.yaml': claim() };
+  expect(await findingsOf(before)).toEqual([]);
+  expect(await changesOf(before, after)).toEqual(['deletes PersistentVolumeClaim data']);
+});
+
+it.each([
+  ['b', []],
+  ['a', [expect.stringMatching(/^duplicate /)]],
+])('transformers in folders set the namespaces a and %s', async (second, found) => {
+  const app = (name: string, namespace: string): Files => ({
+    [`apps/${name}/kustomization.yaml`]: 'resources: [../../base]\ntransformers: [./t]\n',
+    [`apps/${name}/t/kustomization.yaml`]: `resources: [../../../t]\nnamespace: ${namespace}\n`,
+  });
+  const files = {
+    'apps/kustomization.yaml': 'resources: [one, two]\n',
+    'base/kustomization.yaml': 'resources: [data.yaml]\n',
+    'base/data.yaml': claim(),
+    't/kustomization.yaml': 'resources: [ns.yaml]\n',
+    't/ns.yaml': 'apiVersion: builtin\nkind: NamespaceTransformer\nmetadata: {name: ns}\n',
+  };
+  expect(await findingsOf({ ...files, ...app('one', 'a'), ...app('two', second) })).toEqual(found);
+});

@@ -143,7 +143,10 @@ function differenceLines(differences: readonly Difference[], hasMore: boolean, w
   if (differences.length === 0) return [];
   const rows = differences
     .slice(0, MOST_DIFFERENCES)
-    .map(({ path, values }) => [path, ...values.slice(0, 3).map((value) => value ?? '(nothing)')]);
+    .map(({ path, values }) => [
+      path,
+      ...(values.length > 3 ? [...new Set(values)] : values).slice(0, 3).map((value) => value ?? '(nothing)'),
+    ]);
   const isWide = rows.some((row) => stringWidth(`    ${row.join('  ')}`) > width);
   return [
     ...(isWide ? rows.flatMap((row) => stacked(row, width)) : columns(rows, width, '    ')),
