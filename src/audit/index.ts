@@ -3,6 +3,7 @@ import { dataOf } from '../consequences/data.ts';
 import { lookAround } from '../consequences/look.ts';
 import type { Audited, Weakness } from '../model/audit.ts';
 import { isDrctlError, messageOf } from '../model/errors.ts';
+import { GUARDED } from '../model/hold-mark.ts';
 import { groupOf } from '../model/object-ref.ts';
 import type { Auditor } from '../ports/auditor.ts';
 import type { CloudReader } from '../ports/disks.ts';
@@ -122,11 +123,19 @@ async function inCloud(
   }
 }
 
-/** Without them nobody can tell whether a claim is an orphan. What goes with its pod anyhow needs no owner. */
+/** Without them nobody can tell whether a claim, a namespace or something guarded has lost its owner. What goes with its pod anyhow needs none. */
 function hiddenOwnersIn(view: ClusterView): string[] {
-  const names = view.hidden.filter(({ owns }) => ['kept', 'lost'].includes(dataOf(owns, view))).map(({ name }) => name);
+  const names = view.hidden
+    .filter(
+      ({ owns }) =>
+        ['kept', 'lost'].includes(dataOf(owns, view)) ||
+        owns.object.kind === 'Namespace' ||
+        owns.object.metadata.labels?.[GUARDED] === 'true',
+    )
+    .map(({ name }) => name);
   return [...new Set(names)].map(
-    (name) => `whether owners of claims are still there, and who could delete them: you may not read ${name}`,
+    (name) =>
+      `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${name}`,
   );
 }
 

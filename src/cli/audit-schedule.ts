@@ -122,9 +122,9 @@ function alerts(namespace: string, place: ClusterPlace | undefined): unknown {
       },
       {
         alert: 'DrctlAuditDidNotRun',
-        expr: `time() - kube_cronjob_status_last_successful_time{${of},cronjob="${NAME}"} > 2 * 86400`,
+        expr: `time() - kube_cronjob_next_schedule_time{${of},cronjob="${NAME}"} > 3600`,
         labels: { severity: 'warning' },
-        annotations: { summary: 'drctl audit has not ended well for two days' },
+        annotations: { summary: 'drctl audit was due an hour ago, and has not begun' },
       },
     ],
   };

@@ -71,3 +71,11 @@ it.each([
   const objects = [make('v1 Namespace tools'), make('v1 Pod tools/clean', { spec, status: { phase } })];
   expect((await audit(stillWorld({ objects }))).weaknesses).toHaveLength(count);
 });
+
+it.each([
+  ['bitnami/kubectl:1.31', ['delete', 'pvc', '--all'], 1],
+  ['registry.k8s.io/kubectl', ['delete', 'pods', '--all'], 0],
+  ['amazon/aws-cli', ['ec2', 'delete-volume'], 1],
+])('the image %s with nothing but the arguments %j', async (image, args, count) => {
+  expect(await idsFor('batch/v1 CronJob tools/clean', { image, args })).toHaveLength(count);
+});

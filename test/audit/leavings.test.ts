@@ -133,7 +133,12 @@ describe('a claim whose owner is gone', () => {
     const blind = { ...world, kube: () => ({ ...kube, get }) };
     expect(await isFound(blind)).toBe(false);
     expect((await audit(blind)).extra).toEqual([
-      'whether owners of claims are still there, and who could delete them: you may not read Cluster pg',
+      'whether owners of claims and namespaces are still there, and who could delete them: you may not read Cluster pg',
     ]);
+    const tenant = make('v1 Node tenant');
+    const owned = stillWorld({ objects: [make('v1 Namespace shop', { owners: [tenant] })] });
+    const reader = { ...owned.kube('cluster'), get: () => Promise.reject(forbidden) };
+    const { extra } = await audit({ ...owned, kube: () => reader });
+    expect(extra).toEqual([expect.stringContaining('you may not read Node tenant')]);
   });
 });

@@ -35,8 +35,8 @@ export const janitors: AuditRule = {
       ...[...cleaners, ...running].map((one) =>
         weaknessOf(
           one,
-          `${nameOf(one)} deletes volumes, claims or namespaces by itself, also those that a recovery has just put aside.`,
-          ['pause it before each recovery, and leave volumes and claims out of it'],
+          `${nameOf(one)} deletes volumes, snapshots, claims, namespaces or releases by itself, also those that a recovery has just put aside.`,
+          ['pause it before each recovery, and leave out of it what holds data'],
         ),
       ),
       ...marked.map((one) =>
@@ -130,12 +130,19 @@ function isCleaner(object: KubeObject): boolean {
   if (fieldOf(object, 'spec', 'suspend') === true || fieldOf(object, 'spec', 'replicas') === 0) return false;
   const pod = object.kind === 'Pod' ? [] : [...job, 'template', 'spec'];
   return listAt(object, 'spec', ...pod, 'containers').some((container) => {
-    const words = [...textsAt(container, 'command'), ...textsAt(container, 'args')].join(' ').replace(WHERE, '');
+    const words = [...commandOf(container), ...textsAt(container, 'args')].join(' ').replace(WHERE, '');
     if (/--dry-run(?!=(?:false|none))/.test(words)) return false;
     if (/\bdelete\b/.test(words) || TAKES_ALL.test(words)) return deletesData(words);
     const only = /--include-resources[= ](\S+)/.exec(words)?.[1];
     return CLEANERS.test(textAt(container, 'image') ?? '') && (only === undefined || only === 'all' || only.split(',').some((one) => HOLDS_DATA.test(one))); // prettier-ignore
   });
+}
+
+/** Images of these programs start them, and take only arguments. */
+function commandOf(container: unknown): readonly string[] {
+  const command = textsAt(container, 'command');
+  const program = /(?:^|\/)(kubectl|helm|aws)(?:-cli)?(?:[:@]|$)/.exec(textAt(container, 'image') ?? '')?.[1];
+  return command.length > 0 || program === undefined ? command : [program];
 }
 
 function matches({ object }: Thing): boolean {

@@ -63,6 +63,9 @@ function weaknessOf(set: Thing, { field, text, isStuck }: How): Weakness {
     check: showOf(set),
     fix: [
       keepClaimsOf(set, field),
+      ...(field === 'whenScaled' && policyOf(set, 'whenDeleted') === 'Delete'
+        ? [keepClaimsOf(set, 'whenDeleted')]
+        : []),
       ...(isStuck ? [`if a member is still missing then: ${touch(set)}`] : []),
       `and the same in Git: persistentVolumeClaimRetentionPolicy.${field}: Retain`,
     ],
