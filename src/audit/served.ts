@@ -118,7 +118,7 @@ export function doubtOfStorage(url: string | undefined, namespace: string, view:
         ),
     );
   if (!storage || homeOf(url, view)) return undefined;
-  return `It lies at ${host}, and drctl cannot tell where that leads. If it is ${nameOf(storage)}, the backup goes with the namespace.`;
+  return `A backup is stored at ${host}, and drctl cannot tell which server that is. If it is ${nameOf(storage)}, the backup goes with the namespace.`;
 }
 
 /** Of a URL, and of the short form of SSH, `git@host:path`. A name without a dot is a Service of the namespace `from`. */

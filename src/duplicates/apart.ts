@@ -117,7 +117,7 @@ function whyOwners(
 
 /**
  * Each manifest begins at an Application of its own that somebody applies by hand. These have one name, deploy to the cluster of their Argo CD, and
- * lie where clusters or environments part. A cluster gets one of them.
+ * are in folders named for different clusters or environments. A cluster gets one of them.
  */
 function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
   const [first, second] = firsts;

@@ -49,7 +49,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
 /** What a `templatePatch` may say of the place of objects. */
 const PLACING = /\b(?:sources?|destination):/;
 
-/** And, before `spec`, of the name of the Application. */
+/** Matches a `templatePatch` that sets the name of the Application. Apply it to the text before `spec`. */
 const NAMING = /\bmetadata:[^]*^\s+name:/m;
 
 /** `computed`: what says where objects come from or go to, and needs more than plain parameters (argo-cd docs, applicationset/Template). */

@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { runCommand } from '../../src/changes/shell-command.ts';
+import type { Change } from '../../src/model/change.ts';
 import { planCommands, planMarkdown, planPage, planText } from '../../src/cli/render/plan.ts';
 import { claim, itemOf, KINDS, planOf, retain, richPlan, scaleDown, stepOf } from './samples.ts';
 
@@ -65,6 +67,24 @@ describe('the plan', () => {
     expect(short.join('\n')).toContain('group 2 · 3 more: type ?');
   });
 
+  it('names as the worst what two steps plan once, but not what only looks the same', () => {
+    const worstOf = (...changes: Change[]): string => {
+      const steps = changes.map((change, at) => stepOf(`s${at}`, { items: [itemOf('one', change)] }));
+      const page = planPage(planOf([{ id: 'p', title: 'P', needs: [], steps }]), {
+        width: 200,
+        colour: false,
+        now: NOW,
+      });
+      return page.slice(page.findIndex((line) => line.startsWith('WORST'))).join('\n');
+    };
+    const stop = scaleDown('web');
+    const elsewhere: Change = { ...stop, object: { ...stop.object, endpoint: 'argocd' } };
+    const command = runCommand({ argv: ['flush'], timeoutMs: 1_000 });
+    expect(worstOf(stop, stop)).toBe(worstOf(stop));
+    expect(worstOf(stop, elsewhere)).not.toBe(worstOf(stop));
+    expect(worstOf(command, command)).not.toBe(worstOf(command));
+  });
+
   it('begins with one screen: what is wrong, the worst, what is asked, what is not known', () => {
     const page = planPage(richPlan(), { width: 79, colour: false, now: NOW });
     expect(page).toEqual([
@@ -75,9 +95,9 @@ describe('the plan', () => {
       'BLOCKED   Title of ambiguous: two candidates for claim shop/data-search-0',
       '          Until that is cleared, drctl only keeps volumes, takes snapshots, and',
       '          stops deployers and backups.',
-      'WILL DO   1 Nothing more is lost (waits for the block)',
-      '          2 Every claim back on its own volume (waits for the block)',
-      '          3 Back in service (waits for the block)',
+      'WILL DO   1 Nothing more is lost (cannot start yet)',
+      '          2 Every claim back on its own volume (cannot start yet)',
+      '          3 Back in service (cannot start yet)',
       'WORST     Later: Stops (replicas → 0): Deployment web (3).',
       '          Deletes nothing, apart from what is blocked.',
       'ASKS YOU  About 3 times: 2 yes or no, 1 name to type.',

@@ -68,6 +68,12 @@ describe('undo', () => {
     await bench.resume({ script: (question) => (question.kind === 'type-target' ? 'no' : 'yes') });
     expect(bench.host.questions).toEqual(['a:moved', 'a:type-target']);
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
+    // neither the yes before the name nor the name of the first time counts on the next resume
+    await bench.resume({ script: (question) => (question.kind === 'type-target' ? 'nobody' : 'yes') });
+    expect(bench.host.questions.at(-1)).toBe('a:type-target');
+    expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
+    expect(await bench.resume()).toMatchObject({ exit: 'done' });
+    expect(bench.world.boxes.get('a')?.fields).toEqual({ first: 'on' });
   });
 
   it('keeps the proof of the run until something is really undone', async () => {

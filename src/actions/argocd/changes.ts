@@ -57,7 +57,7 @@ export function endOperation(one: ApplicationFacts, endpoint: At): Change {
   });
 }
 
-/** No controller runs that would begin it, and so none would end it. Whoever starts one would start this sync too. */
+/** Removes a requested sync while the controller is stopped. Otherwise the sync would start when somebody starts the controller. */
 export function dropOperation(one: ApplicationFacts, endpoint: At): Change {
   return patchObject({
     object: applicationRef(one, endpoint),

@@ -101,7 +101,7 @@ function renamedText(applications: readonly string[]): string {
 }
 
 function ownerlessText(gone: readonly Manifest[]): string {
-  return `NOT JUDGED: gone or renamed, and drctl found nobody here who deploys it: ${listed(gone.map(label))}. If somebody does, with prune, data is deleted.`;
+  return `NOT JUDGED: gone or renamed: ${listed(gone.map(label))}. drctl found no deployer for it here. If one exists and prunes, it deletes data.`;
 }
 
 /** A name is never cut: where the table would be too wide, the reason stands below it. */

@@ -3,7 +3,7 @@ import { consequenceLines } from '../../engine/planning/foreseen.ts';
 import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
-import { labelOf } from '../../model/object-ref.ts';
+import { objectKeyOf } from '../../model/object-ref.ts';
 import { changesOf, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
@@ -105,7 +105,7 @@ function willDoTexts({ phases }: Plan): string[] {
   const isBlocked = open.some(({ steps }) => steps.some(({ effect }) => effect === 'blocked'));
   return [...Map.groupBy(open, ({ part, title }) => part ?? title)].map(([text, all], at) => {
     const waits = isBlocked && !all.some(({ steps }) => steps.some(({ protects }) => protects));
-    return `${at + 1} ${text}${waits ? ' (waits for the block)' : ''}`;
+    return `${at + 1} ${text}${waits ? ' (cannot start yet)' : ''}`;
   });
 }
 
@@ -126,7 +126,10 @@ function worstTexts(steps: readonly PlannedStep[]): string[] {
   ].map((text) => `${text}.`);
 }
 
-/** What is not safe, each with when it comes. Two steps may plan the same change: only the first one will make it. */
+/**
+ * What is not safe, each with its time. Where two steps plan the same change of an object, only the first will make it.
+ * A command or a request has no state before it, and is made each time.
+ */
 function worstDeeds(steps: readonly PlannedStep[]): Deed[] {
   const firstGate = steps.findIndex(({ gate, effect }) => gate !== undefined && effect === 'changes');
   const whenOf = ({ gate }: PlannedStep, at: number): string =>
@@ -138,9 +141,9 @@ function worstDeeds(steps: readonly PlannedStep[]): Deed[] {
       .map((change) => ({
         change,
         when: whenOf(step, at),
-        key: JSON.stringify([labelOf(change.object), change.before, change.after]),
+        key: JSON.stringify([change.kind, objectKeyOf(change.object), change.before, change.after]),
       }))
-      .filter(({ key }) => !known.has(key));
+      .filter(({ change, key }) => change.before === null || !known.has(key));
     for (const { key } of own) known.add(key);
     return own;
   });

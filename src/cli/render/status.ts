@@ -108,7 +108,7 @@ function nowTexts(state: RunState, now: number): string[] {
 export function exceptionTexts(state: RunState): string[] {
   return state.exceptions.map(
     (one) =>
-      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'left as it was changed,' : one.what} by ${one.by}: ${one.because}`,
+      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'not set back,' : one.what} by ${one.by}: ${one.because}`,
   );
 }
 

@@ -120,8 +120,8 @@ function unkept(was: Thing, is: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * What is made with the mark of an Application, as charts and dumps have it, is taken for a part of that, and pruned. A StatefulSet takes its claims
- * along then, where it says so.
+ * A new object from a chart or a dump may have the tracking mark of an Application. Argo CD then prunes it. A pruned StatefulSet with
+ * `whenDeleted: Delete` also deletes its claims.
  */
 function prunedAtOnce(made: Thing, view: ClusterView): Reaction[] {
   const isClaim = isKind(made, '', 'PersistentVolumeClaim');

@@ -17,7 +17,7 @@ export interface Managed {
   readonly prunable: boolean;
   /** Its last comparison says that it is as in the source. */
   readonly isSynced: boolean;
-  /** Its last comparison says that the source has it, and has it otherwise. */
+  /** Its last comparison says that it is in the source, with other content. */
   readonly differs?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;

@@ -2,6 +2,7 @@ import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
+import { cascades } from './argocd-applications.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
 import { claimsOutside, deletesWhenScaled, membersOf, policyOf } from './stateful-set-claims.ts';
 
@@ -102,7 +103,7 @@ function toBeDeleted(view: ClusterView): HeldBack[] {
   return view
     .terminating()
     .filter((one) => isKind(one, 'argoproj.io', 'Application'))
-    .filter(({ object }) => object.metadata.finalizers?.some((one) => one.startsWith('resources-finalizer.')))
+    .filter(cascades)
     .flatMap((application) => {
       const managed = managedBy(application, view).filter(({ seen, thing }) => seen && !isKept(thing, 'Delete'));
       const namespaces = [...new Set(managed.flatMap(({ thing }) => thing.object.metadata.namespace ?? []))];

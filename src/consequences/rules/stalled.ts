@@ -33,7 +33,7 @@ export function mayEndStall({ object, before, after }: Change): boolean {
 
 /**
  * A rollout or a scale-down waits while a new pod cannot start, and the old pods stay. A sync of Argo CD waits while it cannot apply something.
- * When they go on, the data goes that only their waiting has kept. Nobody can tell from an object who waits for it, so a person is asked.
+ * When they continue, they may delete data. An object does not show who waits for it, so drctl asks a person.
  */
 export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   const { is } = event;
@@ -74,7 +74,7 @@ function mayGoOn({ was }: ObjectEvent, is: Thing): boolean {
   return !isCustom(apiVersion, kind) && !isDeepStrictEqual(contentOf(was), contentOf(is));
 }
 
-/** Of a volume only whose it is: its policy protects. */
+/** Of a volume, only its claim counts: drctl changes its reclaim policy to protect it. */
 function contentOf({ object }: Thing): unknown {
   if (object.kind === 'PersistentVolume')
     return ['name', 'uid'].map((field) => textAt(object, 'spec', 'claimRef', field));

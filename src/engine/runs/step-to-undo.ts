@@ -7,7 +7,7 @@ import { drctlCommand } from '../../model/quote.ts';
 import { shortRun } from '../../model/short-run.ts';
 import type { RunRequest } from './drive.ts';
 
-/** The id of the step that a person means by an id or a title. Throws `UnknownStep`, with a command for each step that can be undone. */
+/** The id of the step that a person means by an id or a title. Throws `WhichStep` (no name) or `UnknownStep`, with a command for each step that can be undone. */
 export function stepToUndo(
   state: RunState,
   { run, kinds }: Pick<RunRequest, 'run' | 'kinds'>,
