@@ -4,11 +4,12 @@ import { lookAround } from '../consequences/look.ts';
 import type { Audited, Weakness } from '../model/audit.ts';
 import { isDrctlError, messageOf } from '../model/errors.ts';
 import { GUARDED } from '../model/hold-mark.ts';
-import { groupOf } from '../model/object-ref.ts';
 import type { Auditor } from '../ports/auditor.ts';
 import type { CloudReader } from '../ports/disks.ts';
-import { CANNOT_SEE, type KubeObject, type KubeReader } from '../ports/read-world.ts';
+import { CANNOT_SEE, type KubeObject, type KubeReader, type ReadWorld } from '../ports/read-world.ts';
 import { accidentsIn } from './accidents.ts';
+import { type Gap, hiddenKindsOf, isExtra, sentencesOf } from './gaps.ts';
+import { narrowed } from './narrowed.ts';
 import { type AuditRead, READS } from './reads.ts';
 import type { AuditRule } from './rule.ts';
 import { backups } from './rules/backups.ts';
@@ -52,42 +53,14 @@ export const AUDIT_RULES: readonly AuditRule[] = [
 
 const VOLUMES = 'PersistentVolume';
 
-export const audit: Auditor = async (world, cloud): Promise<Audited> => {
-  const kube = world.kube('cluster');
-  // where nobody answers, one error says so
-  await kube.resource('v1', 'Namespace');
-  const unseen: string[] = [];
-  const extra: string[] = [];
-  const hidden = new Map<string, string>();
-  /** What may not be read is named, and the rest is judged without it. More rights do not help where an API does not answer. */
-  const without = async <T>(what: AuditRead, look: () => Promise<readonly T[]>): Promise<readonly T[]> => {
-    try {
-      return await look();
-    } catch (error) {
-      if (!isDrctlError(error, CANNOT_SEE)) throw error;
-      const isDown = 'trouble' in error && error.trouble !== 'forbidden';
-      (what.isExtra && !isDown ? extra : unseen).push(`${what.tells}: ${messageOf(error)}`);
-      hidden.set(keyOf(what), isDown ? 'nobody can tell now: its API does not answer' : 'these rights do not let you see'); // prettier-ignore
-      return [];
-    }
-  };
-  const volumes = { versions: ['v1'], kind: VOLUMES, tells: 'whether volumes would outlive their claims' };
-  const facts: KubeReader['facts'] = (version, kind, options, factsOf) =>
-    kind === VOLUMES
-      ? without(volumes, () => kube.facts(version, kind, options, factsOf))
-      : kube.facts(version, kind, options, factsOf);
-  const reader = { ...kube, facts };
-  const [view, ...rest] = await Promise.all([
-    without({ ...volumes, kind: 'PersistentVolumeClaim', tells: 'what a deletion would take along' }, async () => [
-      await lookAround([], { ...world, kube: () => reader }),
-    ]).then(([found]) => found),
-    ...READS.map((read) => without(read, () => all(read, kube))),
-  ]);
+export const audit: Auditor = async (world, cloud, namespaces): Promise<Audited> => {
+  const { view, gaps } = await readFrom(world);
   const rules = AUDIT_RULES.map(({ name, finds }) => ({ name, finds }));
-  const sorted = { rules, unseen: [...new Set(unseen)].toSorted(), extra: [...new Set(extra)].toSorted() };
-  if (!view) return { ...sorted, weaknesses: [], young: [], looked: { namespaces: 0, claims: 0 } };
-  for (const object of rest.flat()) view.put({ endpoint: 'cluster', object });
+  const unseen = sentencesOf(gaps.filter((gap) => !isExtra(gap))).toSorted();
+  const extra = sentencesOf(gaps.filter(isExtra)).toSorted();
+  if (!view) return { rules, unseen, extra, weaknesses: [], young: [], looked: { namespaces: 0, claims: 0 } };
   const { snapshots, notAsked } = await inCloud(view, cloud);
+  const hidden = hiddenKindsOf(gaps);
   const seen: Seen = {
     snapshots,
     view,
@@ -96,11 +69,18 @@ export const audit: Auditor = async (world, cloud): Promise<Audited> => {
     copies: namedCopiesIn(view),
     hidden,
   };
-  const closed = [...view.closed].map((namespace) => `namespace ${namespace}: you may not read its claims`);
-  return {
-    ...sorted,
-    extra: [...sorted.extra, ...hiddenOwnersIn(view), ...notAsked].toSorted(),
-    unseen: [...sorted.unseen, ...closed].toSorted(),
+  const closed = [...view.closed].filter((name) => namespaces?.includes(name) ?? true).toSorted();
+  const found = {
+    rules,
+    extra: [...extra, ...hiddenOwnersIn(view), ...notAsked].toSorted(),
+    unseen: [
+      ...(closed.length > 0
+        ? [
+            `${closed.length === 1 ? 'namespace' : 'namespaces'} ${closed.join(', ')}: you may not read the claims there`,
+          ]
+        : []),
+      ...unseen,
+    ],
     weaknesses: AUDIT_RULES.flatMap((rule) => rule.find(seen)).toSorted(worstFirst),
     young: youngIn(seen),
     looked: {
@@ -108,7 +88,42 @@ export const audit: Auditor = async (world, cloud): Promise<Audited> => {
       claims: view.ofKind('', 'PersistentVolumeClaim').length,
     },
   };
+  return namespaces ? narrowed(found, view, namespaces) : found;
 };
+
+/** All that the rules judge by. No view: the claims, or something else that every rule needs, could not be read. */
+async function readFrom(world: ReadWorld): Promise<{ view: ClusterView | undefined; gaps: Gap[] }> {
+  const kube = world.kube('cluster');
+  // where nobody answers, one error says so
+  await kube.resource('v1', 'Namespace');
+  const gaps: Gap[] = [];
+  const without = async <T>(
+    read: AuditRead,
+    look: () => Promise<readonly T[]>,
+    isOfSeveral = false,
+  ): Promise<readonly T[]> => {
+    try {
+      return await look();
+    } catch (error) {
+      if (!isDrctlError(error, CANNOT_SEE)) throw error;
+      gaps.push({ read, error, isOfSeveral });
+      return [];
+    }
+  };
+  const volumes = { versions: ['v1'], kind: VOLUMES, tells: 'whether volumes would outlive their claims' };
+  const claims = { ...volumes, kind: 'PersistentVolumeClaim', tells: 'what a deletion would take along' };
+  const facts: KubeReader['facts'] = (version, kind, options, factsOf) =>
+    kind === VOLUMES
+      ? without(volumes, () => kube.facts(version, kind, options, factsOf))
+      : kube.facts(version, kind, options, factsOf);
+  const reader = { ...kube, facts };
+  const [[view], ...rest] = await Promise.all([
+    without(claims, async () => [await lookAround([], { ...world, kube: () => reader })], true),
+    ...READS.map((read) => without(read, () => all(read, kube))),
+  ]);
+  for (const object of rest.flat()) view?.put({ endpoint: 'cluster', object });
+  return { view, gaps };
+}
 
 /** A login that has run out must not stop an audit, which needs no cloud. */
 async function inCloud(
@@ -137,10 +152,6 @@ function hiddenOwnersIn(view: ClusterView): string[] {
     (name) =>
       `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${name}`,
   );
-}
-
-function keyOf({ versions: [version = ''], kind }: AuditRead): string {
-  return `${groupOf(version)}/${kind}`;
 }
 
 async function all({ versions, kind, isWanted }: AuditRead, kube: KubeReader): Promise<readonly KubeObject[]> {

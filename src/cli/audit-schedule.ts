@@ -101,20 +101,26 @@ function job(image: string): unknown {
     containers: [container],
     volumes: [{ name: 'config', configMap: { name: NAME } }],
   };
-  // it is gone, and the alert with it, before it has run twice more
-  return { backoffLimit: 0, ttlSecondsAfterFinished: 172_800, template: { spec } };
+  // a pod that cannot start, for want of its image for example, would wait for ever and raise no alert
+  return { backoffLimit: 0, activeDeadlineSeconds: 1_800, template: { spec } };
 }
 
-/** The Job fails when there is a danger: kube-state-metrics says so. An audit that never runs is no good news either. */
+/**
+ * The Job fails when there is a danger: kube-state-metrics says so. Kubernetes keeps the last failed Job, so the alert goes by the newest one
+ * that has ended. An audit that never runs is no good news either.
+ */
 function alerts(namespace: string, place: ClusterPlace | undefined): unknown {
   const show = `kubectl logs -n ${namespace} job/{{ $labels.job_name }}`;
   const of = `namespace="${namespace}"`;
+  const jobs = `{${of},job_name=~"${NAME}-.*"}`;
+  const [failed, succeeded] = [`kube_job_status_failed${jobs} > 0`, `kube_job_status_succeeded${jobs} > 0`];
+  const newest = `topk(1, kube_job_status_start_time${jobs} and on (job_name) (${failed} or ${succeeded}))`;
   return {
     name: NAME,
     rules: [
       {
         alert: 'DrctlAuditFoundDanger',
-        expr: `kube_job_status_failed{${of},job_name=~"${NAME}-.*"} > 0`,
+        expr: `max by (namespace, job_name) (${failed} and on (job_name) ${newest})`,
         labels: { severity: 'warning' },
         annotations: {
           summary: `drctl audit found data in danger, or could not look: ${place ? inContext(show, place) : show}`,

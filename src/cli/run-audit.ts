@@ -28,7 +28,8 @@ interface AuditFlags {
   readonly prometheus: boolean;
   readonly schedule?: string | undefined;
   readonly image?: string | undefined;
-  readonly namespace?: string | undefined;
+  readonly namespace?: readonly string[] | undefined;
+  readonly 'job-namespace'?: string | undefined;
 }
 
 /** Five fields, or a word as `@daily`. */
@@ -42,7 +43,7 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
         nextSteps: ["each day at six: --schedule '0 6 * * *'"],
       });
     const place = flags.context === undefined ? undefined : { context: flags.context };
-    process.stdout.write(scheduleOf(flags.schedule, flags.image ?? '', flags.namespace ?? 'drctl', place));
+    process.stdout.write(scheduleOf(flags.schedule, flags.image ?? '', flags['job-namespace'] ?? 'drctl', place));
     return EXIT_CODES.done.code;
   }
   const kubeconfig = resolve(whereIs(flags.context, flags.kubeconfig));
@@ -51,8 +52,15 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
   if (process.stderr.isTTY) process.stderr.write(`Reading ${context}: volumes, claims, backups, deployers …\n`);
   const isFileNamed = flags.kubeconfig !== undefined;
+  const namespaces = flags.namespace && [...new Set(flags.namespace)];
   const found = await auditCluster(
-    { kubeconfig, context, isFileNamed, ...(accepted !== undefined && { accepted }) },
+    {
+      kubeconfig,
+      context,
+      isFileNamed,
+      ...(accepted !== undefined && { accepted }),
+      ...(namespaces && { namespaces }),
+    },
     tools,
   );
   for (const line of printable(found).notAccepted) process.stderr.write(`${flags.accept ?? ''}: ${line}.\n`);

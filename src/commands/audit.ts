@@ -10,6 +10,7 @@ export class Audit extends BaseCommand {
     'or something could not be looked at; else 0. Without --context it lists the contexts and ends with 2.';
   static override examples = [
     'drctl audit --context prod-eu',
+    'drctl audit --context prod-eu --namespace shop',
     'drctl audit --context prod-eu --accept accepted.txt --junit > audit.xml',
     "drctl audit --schedule '0 6 * * *' --image registry.example.com/drctl:0.1.0 > audit.yaml",
   ];
@@ -17,6 +18,14 @@ export class Audit extends BaseCommand {
     ...COMMON_FLAGS,
     context: Flags.string({ summary: 'Context in the kubeconfig, by name: never the current one' }),
     kubeconfig: Flags.string({ summary: 'Kubeconfig file; absent: KUBECONFIG, or ~/.kube/config', helpValue: 'FILE' }),
+    namespace: Flags.string({
+      char: 'n',
+      summary: 'Tell only of this namespace, and of what may concern every one; may be repeated',
+      helpValue: 'NS',
+      multiple: true,
+      multipleNonGreedy: true,
+      delimiter: ',',
+    }),
     accept: Flags.string({
       summary: 'Findings that do not fail: one id a line, as --json has them, with "danger" before that of a danger',
       helpValue: 'FILE',
@@ -30,10 +39,10 @@ export class Audit extends BaseCommand {
       summary: 'Print a CronJob that does this in the cluster, with its rights and an alert; looks at nothing',
       helpValue: 'CRON',
       dependsOn: ['image'],
-      exclusive: ['accept', 'strict', 'sarif', 'junit', 'prometheus', 'json', 'all'],
+      exclusive: ['accept', 'strict', 'sarif', 'junit', 'prometheus', 'json', 'all', 'namespace'],
     }),
     image: Flags.string({ summary: 'With --schedule: an image that has drctl', helpValue: 'IMAGE' }),
-    namespace: Flags.string({
+    'job-namespace': Flags.string({
       summary: 'With --schedule: where the CronJob runs; absent: drctl',
       helpValue: 'NS',
       dependsOn: ['schedule'],

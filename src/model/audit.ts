@@ -2,6 +2,8 @@
 export interface Weakness {
   /** Names it in a file of accepted ones: `deletion shop`. */
   readonly id: string;
+  /** The one namespace whose data or workloads are at stake. Absent: it may concern any. */
+  readonly namespace?: string;
   /** `data`: it can be lost, and nothing else has it. `warning`: a copy exists, or no data is at stake. */
   readonly severity: 'data' | 'warning';
   /** What is at stake. */
@@ -26,4 +28,9 @@ export interface Audited {
   /** `shop/data`: disks that a deletion would destroy, and that are younger than the newest backup of their namespace. */
   readonly young: readonly string[];
   readonly looked: { readonly namespaces: number; readonly claims: number };
+  /** Where somebody asked for some namespaces: which, and what was found in the others. */
+  readonly only?: {
+    readonly namespaces: readonly string[];
+    readonly elsewhere: readonly Pick<Weakness, 'id' | 'severity'>[];
+  };
 }

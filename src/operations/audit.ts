@@ -23,6 +23,8 @@ interface AuditOptions {
   /** Somebody gave the file by a flag: kubectl needs it too. */
   readonly isFileNamed?: boolean;
   readonly accepted?: string;
+  /** Absent: all. */
+  readonly namespaces?: readonly string[];
 }
 
 /** It only reads: the door, by which changes go, is not asked for. */
@@ -33,7 +35,7 @@ interface AuditTools extends Pick<Toolbox, 'auditor'> {
 
 /** Looks at a cluster by its kubeconfig alone. Where it is a target with a cloud account, that is asked too. `accepted` is the text of a file with one id a line. */
 export async function auditCluster(
-  { kubeconfig, context, isFileNamed = false, accepted = '' }: AuditOptions,
+  { kubeconfig, context, isFileNamed = false, accepted = '', namespaces }: AuditOptions,
   tools: AuditTools,
 ): Promise<AuditedCluster> {
   const target: Target = { name: context, class: 'production', cluster: { kubeconfig, context } };
@@ -47,13 +49,13 @@ export async function auditCluster(
     const place = { context, ...(isFileNamed && { kubeconfig }) };
     const known = identity && targetOf(identity.kubeSystemUid, tools);
     account = known?.aws && (await tools.openWorld({ ...target, aws: known.aws }, { userAgent: 'audit' }));
-    const found = await tools.auditor(world, account?.world.cloud);
+    const found = await tools.auditor(world, account?.world.cloud, namespaces);
     return {
       ...found,
       weaknesses: found.weaknesses.map((one) => placed(one, place, known?.name)),
       context,
       ...(identity && { server: identity.server }),
-      ...acceptedOf(found.weaknesses, accepted),
+      ...acceptedOf(found.weaknesses, accepted, found.only?.elsewhere),
     };
   } finally {
     await Promise.all([close(), account?.close()]);
@@ -82,9 +84,11 @@ function targetOf(kubeSystemUid: string, { targets }: AuditTools): Target | unde
   }
 }
 
+/** `elsewhere`: findings that were not asked for. A line for one of them is neither counted nor named. */
 export function acceptedOf(
   weaknesses: readonly Weakness[],
   file: string,
+  elsewhere: readonly Pick<Weakness, 'id'>[] = [],
 ): Pick<AuditedCluster, 'accepted' | 'notAccepted'> {
   const lines = file
     .split('\n')
@@ -101,7 +105,7 @@ export function acceptedOf(
   const accepted = weaknesses.filter(isAccepted).map(({ id }) => id);
   const notAccepted = [...new Set(lines)].flatMap((line) => {
     const id = line.startsWith(DANGER) ? line.slice(DANGER.length) : line;
-    if (accepted.includes(id)) return [];
+    if (accepted.includes(id) || elsewhere.some((one) => one.id === id)) return [];
     return weaknesses.some((one) => one.id === id)
       ? [`"${id}" was accepted as a warning, and is a DANGER now. To accept that too, write: ${DANGER}${id}`]
       : [

@@ -294,7 +294,7 @@ it('names what it may not read, and still says the rest', async () => {
   });
   expect(await withoutKind('PersistentVolume', forbidden, app, ...claimed('files', 'Delete'))).toMatchObject({
     weaknesses: [{ id: 'cascade shop', text: expect.stringContaining('Whether their disks stay') }],
-    unseen: ['whether volumes would outlive their claims: you may not list PersistentVolumes'],
+    unseen: ['whether volumes would outlive their claims: you may not list persistentvolumes in the whole cluster'],
     looked: { namespaces: 1, claims: 1 },
   });
 });
@@ -322,5 +322,7 @@ it('claims nothing of backups that it may not read', async () => {
     kind === 'Backup' ? Promise.reject(forbidden) : kube.facts(version, kind, ...rest);
   const { weaknesses, extra } = await audit({ ...world, kube: () => ({ ...kube, facts }) });
   expect(weaknesses).toMatchObject([{ severity: 'warning', text: expect.stringContaining('do not let you see') }]);
-  expect(extra).toEqual(['whether a backup has what would be lost: you may not list Backups']);
+  expect(extra).toEqual([
+    'whether a backup has what would be lost: you may not list backups.longhorn.io, backups.postgresql.cnpg.io in the whole cluster',
+  ]);
 });

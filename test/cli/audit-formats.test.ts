@@ -77,3 +77,15 @@ it('text: disks that are younger than their newest backup are no finding, and ar
     'No copy is known of 4 disks whose claim is younger than the newest backup: shop/a, shop/b, wiki/c and others.',
   );
 });
+
+it('JUnit: without --strict a warning is skipped, as it does not fail the command', () => {
+  expect(auditJunit(found, false)).toContain('<testsuites tests="5" failures="1" errors="1" skipped="2">');
+  expect(auditJunit(found, false)).toMatch(/name="webhook a\/b"><skipped message="warning: A webhook/);
+});
+
+it('text: says first that it tells of one namespace, and counts what the others have', () => {
+  const only = { namespaces: ['wiki'], elsewhere: [{ id: 'deletion shop', severity: 'data' as const }] };
+  const text = auditText({ ...found, weaknesses: [], accepted: [], unseen: [], only }, 400);
+  expect(text).toMatch(/^Only wiki\. Nothing was found/);
+  expect(text).toContain('Not shown: 1 danger and 0 warnings in other namespaces.');
+});

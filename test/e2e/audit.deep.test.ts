@@ -51,6 +51,14 @@ test('from a kubeconfig alone: which contexts there are, what a deletion would d
   assertCode(found, 1);
   expect(found.stdout).toContain('Deleting namespace wiki would destroy its only disk');
 
+  assertCode(await place.run([...look, '--namespace', 'wiki']), 1);
+  const other = await place.run([...look, '-n', 'default']);
+  assertCode(other, 0);
+  expect(other.stdout).toContain('Not shown: 1 danger');
+  const misspelt = await place.run([...look, '-n', 'default,wikki']);
+  assertCode(misspelt, 2);
+  expect(misspelt.stderr).toContain('did you mean --namespace wiki?');
+
   const admin = await adminOf(place);
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
   await admin.patch(core('persistentvolumes'), volume, undefined, 'merge', patch);
@@ -61,3 +69,12 @@ test('from a kubeconfig alone: which contexts there are, what a deletion would d
   assertCode(blind, 1);
   expect(blind.stdout).toContain('NOT SEEN');
 });
+
+test.each([['--strict'], ['--json'], ['--namespace', 'wiki']])(
+  '--schedule refuses %s, which its CronJob would not obey',
+  async (...flag) => {
+    const ended = await place.run(['audit', '--schedule', '@daily', '--image', 'drctl', ...flag]);
+    assertCode(ended, 2);
+    expect(ended.stdout).not.toContain('kind: CronJob');
+  },
+);

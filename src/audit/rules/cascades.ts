@@ -45,6 +45,7 @@ function weaknessOf(
   const what = [...count('StatefulSet', 'StatefulSet'), ...count('PersistentVolumeClaim', 'claim')].join(' and ');
   return {
     id: `cascade ${namespace}`,
+    namespace,
     severity: 'warning',
     text: `One commit can delete ${what} of ${namespace}. ${disks} What runs on them stops until somebody brings it back.`,
     by,

@@ -48,6 +48,7 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
   return [
     {
       id: `deletion ${namespace}`,
+      namespace,
       severity: isCopied ? 'warning' : 'data',
       text: `Deleting namespace ${namespace} would destroy ${all === 1 ? 'its only disk' : `${lost.length} of its ${all} disks`}. ${text}${guardText(namespace, seen)}`,
       by,

@@ -73,6 +73,7 @@ function weaknessOf(namespace: string, claims: readonly Thing[], by: readonly st
       : `${counted(lost.length, 'disk')} ${lost.length === 1 ? 'goes' : 'go'} along. ${copies.text}`;
   return {
     id: `leaving ${namespace}`,
+    namespace,
     severity: lost.length > 0 && !copies.isCopied ? 'data' : 'warning',
     text: `${counted(claims.length, 'claim')} of ${namespace} ${are} being deleted already: ${names}. ${go} once no pod uses ${claims.length === 1 ? 'it' : 'them'}, at the latest when the pods start again. ${disks}`,
     by,
@@ -85,10 +86,12 @@ function weaknessOf(namespace: string, claims: readonly Thing[], by: readonly st
 function volumeWeakness(volume: Thing, seen: Seen): Weakness {
   const { name } = volume.object.metadata;
   const claim = claimOf(volume, seen);
+  const namespace = claim?.object.metadata.namespace;
   const isLost = dataOf(volume, seen.view) === 'lost';
   const copies = claim && isLost ? judged([claim], seen) : undefined;
   return {
     id: `leaving PersistentVolume ${name}`,
+    ...(namespace !== undefined && { namespace }),
     severity: isLost && copies?.isCopied !== true ? 'data' : 'warning',
     text: `PersistentVolume ${name} is being deleted already. It goes ${claim ? `with ${nameOf(claim)}` : 'as soon as its driver lets it'}, and ${isLost ? 'its disk with it' : 'its disk stays'}.${copies ? ` ${copies.text}` : ''}`,
     by: [],

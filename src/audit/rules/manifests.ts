@@ -23,6 +23,7 @@ export const manifests: AuditRule = {
       .filter(([namespace]) => places.has(namespace) && !OF_KUBERNETES.test(namespace))
       .map(([namespace, found]) => ({
         id: `manifests ${namespace}`,
+        namespace,
         severity: 'warning',
         text: `Nothing in this cluster would make ${counted(found.length, 'workload')} of ${namespace} again: no backup has them, and no program deploys them. Are their manifests in Git?`,
         by: [],

@@ -27,6 +27,7 @@ export const orphans: AuditRule = {
         lost.length === 0 ? 'Their disks stay.' : `${counted(lost.length, 'disk')} would go along. ${copies.text}`;
       return {
         id: `orphan ${namespace}`,
+        namespace,
         severity: lost.length > 0 && !copies.isCopied ? 'data' : 'warning',
         text: `The owner of ${counted(all.length, 'claim')} of ${namespace} is gone: ${names.join(', ')}. Only a guard keeps Kubernetes from deleting ${all.length === 1 ? 'it' : 'them'}. Do not remove the guard before this is mended. ${disks}`,
         by: [],

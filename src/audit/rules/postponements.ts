@@ -45,6 +45,7 @@ function weaknessOf(namespace: string, things: readonly Thing[], causes: readonl
       : `${counted(lost.length, 'disk')} would go along. ${copies.text}`;
   return {
     id: `postponed ${namespace}`,
+    namespace,
     severity: lost.length > 0 && !copies.isCopied ? 'data' : 'warning',
     text: `${what} of ${namespace} ${go} on the day on which the guard is removed: ${names}. Somebody is deleting ${them} already, and only the guard refuses. Do not remove it before this is mended. ${disks}`,
     by: [...new Set(causes.map(({ by }) => by))],

@@ -21,6 +21,7 @@ export const replacedDisks: AuditRule = {
     });
     return [...Map.groupBy(found, ({ namespace }) => namespace)].map(([namespace, all]) => ({
       id: `replaced ${namespace}`,
+      namespace,
       severity: 'warning',
       text: `Claim ${namespace}/${all[0]?.name ?? ''} is on a newer volume, and an older one of it is Released (${counted(all.length, 'such volume')} in ${namespace}). The application may run without its old data.`,
       by: [],

@@ -57,6 +57,7 @@ function weaknessOf(set: Thing, { field, text, isStuck }: How): Weakness {
   const { namespace = '', name } = set.object.metadata;
   return {
     id: `scaling ${namespace}/${name}`,
+    namespace,
     severity: 'warning',
     text: `${nameOf(set)} ${text}.`,
     by: [],

@@ -24,6 +24,7 @@ export const tokens: AuditRule = {
         const account = annotations['kubernetes.io/service-account.name'] ?? '?';
         return {
           id: `token ${namespace}/${name}`,
+          namespace,
           severity: 'warning',
           text: `Secret ${namespace}/${name} is a token that is in use. It goes with ServiceAccount ${account}, and when that is made again, the token is not.`,
           by: [],

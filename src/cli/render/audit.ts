@@ -10,11 +10,11 @@ const WHOLE = 5;
 /** The worst first, each with the command that shows it and the one that mends it; then what could not be seen. */
 export function auditText(found: AuditedCluster, width: number, isAll = false): string {
   const whole = isAll ? Infinity : WHOLE;
-  const { weaknesses, unseen, extra, accepted, young, looked, context, server } = printable(found);
+  const { weaknesses, unseen, extra, accepted, young, looked, context, server, only } = printable(found);
   const open = weaknesses.filter(({ id }) => !accepted.includes(id));
   const at = `${context}${server === undefined ? '' : ` (${server})`}`;
   const lines = [
-    ...wrapped(summaryOf(open, found), width),
+    ...wrapped(`${only ? `Only ${only.namespaces.join(', ')}. ` : ''}${summaryOf(open, found)}`, width),
     '',
     ...open.slice(0, whole).flatMap((one) => [...weaknessLines(one, width), '']),
     ...open.slice(whole).flatMap((one) => headLines(one, width)),
@@ -26,12 +26,18 @@ export function auditText(found: AuditedCluster, width: number, isAll = false): 
     ...(extra.length > 0
       ? ['With more rights it also sees:', ...extra.flatMap((one) => wrapped(one, width, '  ', '    ')), '']
       : []),
+    ...(only && only.elsewhere.length > 0 ? [...wrapped(elsewhereText(only.elsewhere), width), ''] : []),
     ...wrapped(
       `${counted(looked.claims, 'claim')} in ${counted(looked.namespaces, 'namespace')} of ${at}; ${accepted.length} accepted. Nothing was changed.`,
       width,
     ),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function elsewhereText(all: readonly Pick<Weakness, 'severity'>[]): string {
+  const dangers = all.filter(({ severity }) => severity === 'data').length;
+  return `Not shown: ${counted(dangers, 'danger')} and ${counted(all.length - dangers, 'warning')} in other namespaces. Leave --namespace out to see them.`;
 }
 
 /** So many names stand in a sentence; --json has all. */
