@@ -162,6 +162,12 @@ phases:
   - id: after
     title: Hand over
     steps:
+      - id: note-claims
+        title: Tag each disk that you chose with the name of its claim
+        uses: ebs/note-claim
+        when: params.ebs
+        forEach: params.namespaces
+        with: { namespace: '${{ each.key }}' }
       - id: hand-over
         title: Write down what is left to do
         uses: human/task

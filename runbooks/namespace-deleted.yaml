@@ -167,6 +167,10 @@ phases:
   - id: after
     title: Hand over
     steps:
+      - id: note-claims
+        title: Tag each disk that you chose with the name of its claim
+        uses: ebs/note-claim
+        with: { namespace: '${{ params.namespace }}' }
       - id: hand-over
         title: Write down what is left to do
         uses: human/task

@@ -5,6 +5,7 @@ import { argocdProtect } from './argocd/protect.ts';
 import { argocdSync } from './argocd/sync.ts';
 import { argocdUnfreeze } from './argocd/unfreeze.ts';
 import { ebsMark } from './ebs/mark.ts';
+import { ebsNoteClaim } from './ebs/note-claim.ts';
 import { ebsRestore } from './ebs/restore.ts';
 import { ebsSnapshot } from './ebs/snapshot.ts';
 import { fluxReconciliation } from './flux/reconciliation.ts';
@@ -37,6 +38,7 @@ export const ACTIONS: readonly Action<ReadWorld>[] = [
   argocdSync,
   argocdUnfreeze,
   ebsMark,
+  ebsNoteClaim,
   ebsRestore,
   ebsSnapshot,
   fluxReconciliation,

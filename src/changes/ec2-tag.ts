@@ -1,6 +1,7 @@
 import type { Change } from '../model/change.ts';
 import { isJsonObject, type Json } from '../model/json.ts';
 import { labelOf } from '../model/object-ref.ts';
+import { MOVED_TAGS } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import type { ChangeKind, Probe } from '../ports/change-kind.ts';
 import type { CloudWrite } from '../ports/disks.ts';
@@ -11,6 +12,9 @@ import { fieldDiff, showsFields } from './fields.ts';
 import { GO, stop } from './kube-target.ts';
 
 const body = BODIES['ec2/tag'];
+
+/** They say whose a disk is, for the next disaster: nobody is to clean them up. */
+const TO_STAY: ReadonlySet<string> = new Set(Object.values(MOVED_TAGS));
 
 export interface TagSpec {
   readonly resource: { readonly kind: 'Volume' | 'Snapshot'; readonly id: string };
@@ -59,15 +63,17 @@ export const ec2Tag: ChangeKind = {
     return showsFields(change.before, { tags }) ? 'absent' : 'cannot-tell';
   },
   leaves: ({ object, before, after }) => ({
-    switches: Object.entries(tagsIn(after)).map(([key, value]) => ({
-      object,
-      name: `tag ${key}`,
-      path: ['tags', key],
-      // only tags of drctl's own are ever taken away (`allowed.ts`): whoever had set one, nothing is left then
-      before: value === null ? null : (tagsIn(before)[key] ?? null),
-      after: value,
-      takeBack: (earlier, now) => tagBack(object.name, key, earlier, now),
-    })),
+    switches: Object.entries(tagsIn(after))
+      .filter(([key]) => !TO_STAY.has(key))
+      .map(([key, value]) => ({
+        object,
+        name: `tag ${key}`,
+        path: ['tags', key],
+        // only tags of drctl's own are ever taken away (`allowed.ts`): whoever had set one, nothing is left then
+        before: value === null ? null : (tagsIn(before)[key] ?? null),
+        after: value,
+        takeBack: (earlier, now) => tagBack(object.name, key, earlier, now),
+      })),
   }),
   reverse: reverseOf,
 };

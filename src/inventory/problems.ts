@@ -1,4 +1,4 @@
-import { OWNER_TAGS } from '../model/owner-tags.ts';
+import { MOVED_TAGS, OWNER_TAGS } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import {
   type Candidate,
@@ -188,13 +188,15 @@ function cloudProblems(own: OwnVolume, { claim, survey }: Question): Problem[] {
 function ownerProblems(claim: ExpectedClaim, { cloud, pv }: Candidate, id: string): Problem[] {
   const expected = { namespace: claim.namespace, name: claim.name, pv: pv?.name };
   // a person has named it, out of the claim's own namespace: the claim had another name before
-  if (claim.chosen !== undefined && cloud?.tags[OWNER_TAGS.namespace] === claim.namespace) return [];
+  if (claim.chosen !== undefined && cloud?.madeFor.namespace === claim.namespace) return [];
+  if (cloud?.madeFor.namespace === claim.namespace && cloud.madeFor.name === claim.name) return [];
   return (['namespace', 'name', 'pv'] as const).flatMap((key) => {
-    const recorded = cloud?.tags[OWNER_TAGS[key]];
+    const tag = key !== 'pv' && cloud?.tags[MOVED_TAGS[key]] !== undefined ? MOVED_TAGS[key] : OWNER_TAGS[key];
+    const recorded = cloud?.tags[tag];
     if (recorded === undefined || recorded === expected[key]) return [];
     // A PV that was made again by hand has another name than the one EC2 recorded; the claim's name is what must agree.
     if (key === 'pv' && cloud?.tags[OWNER_TAGS.name] !== undefined) return [];
-    const text = `EC2 volume ${id} is tagged ${OWNER_TAGS[key]}=${recorded}, not ${expected[key] ?? 'nothing'}`;
+    const text = `EC2 volume ${id} is tagged ${tag}=${recorded}, not ${expected[key] ?? 'nothing'}`;
     return [{ code: 'owner' as const, text }];
   });
 }

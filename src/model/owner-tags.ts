@@ -8,5 +8,8 @@ export const OWNER_TAGS = {
   pv: 'kubernetes.io/created-for/pv/name',
 } as const;
 
+/** drctl's own, on a disk that a person gave to another claim (`ebs/note-claim`). Together they win over those of the provisioner. */
+export const MOVED_TAGS = { namespace: 'drctl/pvc/namespace', name: 'drctl/pvc/name' } as const;
+
 /** drctl's own, on its snapshots. They do not get the tags of the drivers: installers delete what has those when they delete the cluster. */
 export const CLUSTER_TAG = 'drctl/cluster';

@@ -49,7 +49,7 @@ export interface CloudSnapshot extends Noted {
 
 /** What is noted on a disk. Who copies its tags to a snapshot of it leaves the same there. */
 export interface Noted {
-  /** The claim that it was made for, and the PersistentVolume. What nobody noted is absent. */
+  /** The claim that it was made for, or that `ebs/note-claim` has noted since, and the PersistentVolume. What nobody noted is absent. */
   readonly madeFor: { readonly namespace?: string; readonly name?: string; readonly pv?: string };
   /** Names of the clusters that it is said to be of, each once. */
   readonly clusters: readonly string[];

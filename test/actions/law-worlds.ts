@@ -229,6 +229,19 @@ export const LAW_WORLDS: readonly LawWorld[] = [
     lay: (sandbox) => layReleased(sandbox, 2),
   },
   {
+    action: 'ebs/note-claim',
+    name: 'a disk that was made for another claim',
+    input: { namespace: 'shop', claims: ['files'] },
+    async lay(sandbox) {
+      await layNamespace(sandbox);
+      await layVolume(sandbox, 'pv-0', 'uploads');
+      const api = sandbox.api('layout');
+      await api.patch(core('persistentvolumes'), 'pv-0', undefined, 'merge', { spec: { claimRef: { name: 'files' } } });
+      await api.create(core('persistentvolumeclaims'), claimOf('files', 'pv-0'));
+      await allVolumes(sandbox, 'Bound');
+    },
+  },
+  {
     action: 'pv/retain',
     name: 'bound volumes with policy Delete',
     input: { namespace: 'shop' },

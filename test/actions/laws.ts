@@ -140,6 +140,7 @@ const HAS_A_WAY_BACK: ReadonlySet<string> = new Set([
   'velero/schedule: as it was before',
   'velero/location: read-only',
   'ebs/mark: volumes whose claims are gone',
+  'ebs/note-claim: a disk that was made for another claim',
   'argocd/unfreeze: what was frozen, from the leaves up',
   'kube/apply: only what is missing',
   'kube/patch: fields set and removed',

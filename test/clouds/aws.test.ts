@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { awsCloud } from '../../src/clouds/aws/open.ts';
+import type { CloudFilter } from '../../src/ports/disks.ts';
 import { openWorld, systemClock } from '../../src/world/index.ts';
 import { startEndpoint, zone, type Endpoint } from '../sandbox/ec2/endpoint.ts';
 import { grantOf } from '../world/misbehaving-api.ts';
@@ -264,4 +265,25 @@ describe('writing', () => {
     await expect(write).rejects.toMatchObject({ sendFailure: 'not-performed', trouble: 'not-found' });
     await at.end();
   });
+});
+
+test('a disk that was given to another claim is found for that one, once, and no longer for its first', async () => {
+  const [moved = '', stayed = '', renamed = ''] = await volumes(3);
+  const { cloud, outlet, end } = await open(credentialsFile('admin'));
+  const tag = (id: string, prefix: string, namespace: string, name: string) =>
+    outlet.cloud({
+      action: 'CreateTags',
+      resources: [id],
+      tags: { [`${prefix}/pvc/namespace`]: namespace, [`${prefix}/pvc/name`]: name },
+    });
+  for (const id of [moved, stayed, renamed]) await tag(id, 'kubernetes.io/created-for', 'attic', 'data');
+  await tag(moved, 'drctl', 'mill', 'data');
+  await tag(renamed, 'drctl', 'attic', 'files');
+  const found = async (madeFor: NonNullable<CloudFilter['madeFor']>) =>
+    (await cloud.volumes({ madeFor })).map(({ id }) => id).toSorted();
+  expect(await found({ namespace: 'mill' })).toEqual([moved]);
+  expect(await found({ namespace: 'attic' })).toEqual([stayed, renamed].toSorted());
+  expect(await found({ namespace: 'attic', names: ['data'] })).toEqual([stayed]);
+  expect(await found('any')).toHaveLength(3);
+  await end();
 });

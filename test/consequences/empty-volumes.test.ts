@@ -200,3 +200,21 @@ test('so does a deployer that is started, and a set of Applications that deploy 
   expect(after([released('data-db-0')], applying(teams('{{team}}'), true))).toEqual(MAKES);
   expect(after([released('data-db-0')], applying(teams('wiki'), true))).toEqual([]);
 });
+
+test.each([
+  ['monitoring.coreos.com/v1 Prometheus shop/owl', { storage: { volumeClaimTemplate: {} } }, true],
+  ['monitoring.coreos.com/v1 Prometheus shop/owl', {}, false],
+  ['example.com/v1 Queue shop/owl', {}, true],
+  ['example.com/v1 Queue shop/ow', {}, false],
+])(
+  'a disk of which only tags are left counts for an operator that names claims after %s %j: %s',
+  (what, spec, isAsked) => {
+    const claimRef = { namespace: 'shop', name: 'data-prometheus-owl-0', uid: 'gone' };
+    const disk = make('ec2/v1 Volume vol-1', { spec: { claimRef }, status: { phase: 'Released' } });
+    expect(
+      after([disk], applying(make(what, { spec }), true))
+        .join()
+        .includes('empties'),
+    ).toBe(isAsked);
+  },
+);

@@ -2,6 +2,7 @@ import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fiel
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
+import type { Operator } from '../../inventory/operators/operator.ts';
 import { definedOf } from '../../inventory/persistent-volume.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -39,7 +40,7 @@ function claimsOfOperators(
   const names = [...new Set([...known.keys(), ...awaited])].toSorted();
   return manifests.flatMap((database) => {
     const operator = (database.metadata.namespace ?? namespace) === namespace ? operatorOf(database) : undefined;
-    return names.flatMap((name): ExpectedClaim[] => {
+    return withSiblings(names, database, operator).flatMap((name): ExpectedClaim[] => {
       const marks = operator?.marksOf(database, name);
       if (!marks) return [];
       const claim = known.get(name) ?? { namespace, name };
@@ -54,6 +55,14 @@ function claimsOfOperators(
       ];
     });
   });
+}
+
+/** A member that has one of its claims needs all of them: the volume of its log may be gone without a trace. */
+function withSiblings(names: readonly string[], database: KubeObject, operator: Operator | undefined): string[] {
+  const { adoption } = operator ?? {};
+  const own = names.filter((name) => operator?.marksOf(database, name));
+  const siblings = own.flatMap((name) => adoption?.claimsOf(database, adoption.memberOf(name)) ?? []);
+  return [...new Set([...own, ...siblings])].toSorted();
 }
 
 function ordinalNames(sets: Readonly<Record<string, Readonly<Record<string, number>>>>): string[] {

@@ -1,9 +1,9 @@
 import type { Filter, Instance, Snapshot, Tag, Volume } from '@aws-sdk/client-ec2';
-import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
 import { CannotSee } from '../../world/trouble.ts';
 import { codeOf } from './failures.ts';
 import type { AskCloud } from './ask.ts';
-import { madeForFilters, notedIn } from './tags.ts';
+import { isMadeFor, madeForSearches, notedIn, type TagFilter } from './tags.ts';
 import { commandOf } from './writes.ts';
 
 /** Values that one EC2 filter takes, and what one page holds at most. */
@@ -92,22 +92,25 @@ async function allPages<T>(
   }
 }
 
-function inChunks<T>(
+async function inChunks<T extends Noted & { readonly id: string }>(
   { ids, from, madeFor, tags, tagged }: CloudFilter,
   names: { readonly ids: string; readonly from: string },
   read: (filters: Filter[]) => Promise<T[]>,
 ): Promise<T[]> {
   const named = [
-    ...(madeFor ? madeForFilters(madeFor) : []),
     ...Object.entries(tags ?? {}).map(([key, values]) => [`tag:${key}`, values] as const),
     ...(tagged === undefined ? [] : [['tag-key', [tagged]] as const]),
     ...(from ? [[names.from, from] as const] : []),
     ...(ids ? [[names.ids, ids] as const] : []),
   ];
-  return readShort(
-    named.map(([Name, Values]) => ({ Name, Values: [...Values] })),
-    read,
-  );
+  const search = (first: readonly TagFilter[]): Promise<T[]> =>
+    readShort(
+      [...first, ...named].map(([Name, Values]) => ({ Name, Values: [...Values] })),
+      read,
+    );
+  if (!madeFor) return search([]);
+  const found = (await Promise.all(madeForSearches(madeFor).map(search))).flat();
+  return [...new Map(found.map((one) => [one.id, one])).values()].filter(isMadeFor(madeFor));
 }
 
 /** Reads with filters of any length, in as many requests as it takes. A resource has one id and one value of a tag: no doubles. */

@@ -1,4 +1,4 @@
-import { CLUSTER_TAG, OWNER_TAGS } from '../../model/owner-tags.ts';
+import { CLUSTER_TAG, MOVED_TAGS, OWNER_TAGS } from '../../model/owner-tags.ts';
 import type { CloudFilter, Noted } from '../../ports/disks.ts';
 
 /**
@@ -7,8 +7,10 @@ import type { CloudFilter, Noted } from '../../ports/disks.ts';
  */
 export function notedIn(written: Noted['tags']): Noted {
   const tags = Object.fromEntries(Object.entries(written).map((pair) => pair.map(onOneLine)));
-  const namespace = nameIn(tags[OWNER_TAGS.namespace]);
-  const name = nameIn(tags[OWNER_TAGS.name]);
+  const isMoved = Object.values(MOVED_TAGS).every((key) => nameIn(tags[key]) !== undefined);
+  const keys = isMoved ? MOVED_TAGS : OWNER_TAGS;
+  const namespace = nameIn(tags[keys.namespace]);
+  const name = nameIn(tags[keys.name]);
   const pv = nameIn(tags[OWNER_TAGS.pv] ?? tags[MADE_AS]);
   return {
     madeFor: {
@@ -49,9 +51,21 @@ function clustersIn(tags: Noted['tags']): string[] {
 
 type Asked = NonNullable<CloudFilter['madeFor']>;
 
-/** EC2 filters, name and values, that find what was made for these claims. */
-export function madeForFilters(madeFor: Asked): (readonly [string, readonly string[]])[] {
-  if (madeFor === 'any') return [['tag-key', [OWNER_TAGS.namespace]]];
+/** An EC2 filter: its name and its values. */
+export type TagFilter = readonly [string, readonly string[]];
+
+/** Searches that together find what is noted for these claims, and what has moved away from them: `isMadeFor` tells which. */
+export function madeForSearches(madeFor: Asked): TagFilter[][] {
+  if (madeFor === 'any') return [[['tag-key', [OWNER_TAGS.namespace, MOVED_TAGS.namespace]]]];
   const { namespace, names } = madeFor;
-  return [[`tag:${OWNER_TAGS.namespace}`, [namespace]], ...(names ? [[`tag:${OWNER_TAGS.name}`, names] as const] : [])];
+  return [OWNER_TAGS, MOVED_TAGS].map((keys) => [
+    [`tag:${keys.namespace}`, [namespace]],
+    ...(names ? [[`tag:${keys.name}`, names] as const] : []),
+  ]);
+}
+
+export function isMadeFor(asked: Asked): (one: Noted) => boolean {
+  if (asked === 'any') return () => true;
+  const names = asked.names && new Set(asked.names);
+  return ({ madeFor: { namespace, name = '' } }) => namespace === asked.namespace && (names?.has(name) ?? true);
 }

@@ -9,7 +9,7 @@ import type { ObjectEvent } from '../rule.ts';
 import { isKind, keyOf, type Thing } from '../thing.ts';
 import { isInSource } from './argocd-resources.ts';
 import { deploysWith } from './flux.ts';
-import { isOfDatabase } from '../../inventory/custom-kinds.ts';
+import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { mayStart, startedBy } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
@@ -18,6 +18,8 @@ export interface Made {
   readonly has: (claim: string) => boolean;
   /** It is these very claims; else whatever a deployer or an operator makes in a namespace. */
   readonly named: boolean;
+  /** Of the resource of an operator, which names its claims after it. */
+  readonly stem?: string;
 }
 
 const MAKERS = new Set([
@@ -35,7 +37,7 @@ export function mayMakeClaims(change: Change): boolean {
     MAKERS.has(object.kind) ||
     mayStart(change) ||
     (object.kind === 'Namespace' && before === null) ||
-    (before === null && isOfDatabase(object.apiVersion ?? '', object.kind)) ||
+    (before === null && getsClaims(object.apiVersion ?? '', object.kind, after)) ||
     (object.kind === 'StatefulSet' && (before === null || fieldOf(after, 'spec', 'replicas') !== undefined))
   );
 }
@@ -89,7 +91,14 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
   if (isKind(is, 'argoproj.io', 'ApplicationSet')) return was ? undefined : byTemplate(is);
   if (isKind(is, 'argoproj.io', 'Application') || isFlux(is))
     return goesOn(is) && !(was && goesOn(was)) ? within(deployedTo(kind, is.object)) : undefined;
-  return !was && isOfDatabase(apiVersion, kind) ? within([namespace]) : undefined;
+  const made = !was && getsClaims(apiVersion, kind, is.object) ? within([namespace]) : undefined;
+  return made && { ...made, stem: metadata.name };
+}
+
+/** Also one of a group that has nothing to do with volumes otherwise, as a Prometheus with a template for claims. */
+function getsClaims(apiVersion: string, kind: string, manifest: unknown): boolean {
+  if (isOfDatabase(apiVersion, kind)) return true;
+  return isCustom(apiVersion, kind) && JSON.stringify(fieldOf(manifest, 'spec') ?? {}).includes('"volumeClaimTemplate');
 }
 
 /** Who makes a claim anew that has gone because of an event: the set of its member, or the deployer that has it in its source. */

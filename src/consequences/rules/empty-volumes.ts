@@ -1,3 +1,4 @@
+import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { commandLine } from '../../model/quote.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -22,14 +23,16 @@ export const emptyVolumes: ConsequenceRule = {
     if (!is) return was && follows ? madeAnew(was, follows, view) : [];
     const made = madeBy({ ...(was && { was }), is }, view);
     const waiting = made ? waitingVolumes(is, view).filter(({ claim }) => made.has(claim)) : [];
-    // a disk without a PersistentVolume may be long forgotten: it counts for the very claim that it was made for
-    const [first, ...more] = waiting.filter(({ volume }) => made?.named === true || !isLoose(volume));
+    // a disk without a PersistentVolume may be long forgotten: it counts only for what would make that very claim
+    const [first, ...more] = waiting.filter(
+      ({ volume, claim }) => made?.named === true || !isLoose(volume) || hasStem(claim, made?.stem),
+    );
     if (first) {
       const others = more.length > 0 ? ` (and ${more.length} more)` : '';
       return [
         empty(
           is,
-          `${nameOf(first.volume)}${others} was a volume of ${first.claim}, may have its data, and would not be used${isKind(is, '', 'Namespace') ? ', as Argo CD deploys into it by itself: protect-data first' : ': pv/rebind first'}`,
+          `${nameOf(first.volume)}${others} was a volume of ${first.claim}, may have its data, and would not be used${remedyOf(is, first.volume)}`,
         ),
       ];
     }
@@ -49,6 +52,17 @@ export const emptyVolumes: ConsequenceRule = {
     return other ? [empty(is, `it would not use ${nameOf(other)}, which bears its name and has data`)] : [];
   },
 };
+
+/** `shop/data-prometheus-owl-0` has the stem `owl`. */
+function hasStem(claim: string, stem: string | undefined): boolean {
+  return stem !== undefined && `-${claim.slice(claim.indexOf('/') + 1)}-`.includes(`-${stem}-`);
+}
+
+function remedyOf(maker: Thing, volume: Thing): string {
+  if (isKind(maker, '', 'Namespace')) return ', as Argo CD deploys into it by itself: protect-data first';
+  const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
+  return isUnnamed ? ': add a manifest of that claim, for pv/rebuild and pv/rebind' : ': pv/rebind first';
+}
 
 /** A claim that goes with something else, whose disk is kept. Who deletes the claim itself knows that it is gone. */
 function madeAnew(claim: Thing, because: ObjectEvent, view: ClusterView): Reaction[] {

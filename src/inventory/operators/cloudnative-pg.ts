@@ -20,6 +20,7 @@ export const cloudNativePg: Operator = {
     database: 'cnpg.io/cluster',
     role: ['role', 'cnpg.io/instanceRole'],
     memberOf: (claim) => claim.replace(/(-\d+)-(?:wal|tbs-.+)$/, '$1'),
+    claimsOf,
   },
 };
 
@@ -61,8 +62,20 @@ function storageOf(cluster: KubeObject, claim: string): Storage | undefined {
   };
 }
 
+function claimsOf(cluster: KubeObject, member: string): string[] {
+  const log = fieldOf(cluster, 'spec', 'walStorage') === undefined ? [] : [`${member}-wal`];
+  return [member, ...log, ...tablespacesOf(cluster).map((name) => `${member}-tbs-${inClaim(name)}`)];
+}
+
+function tablespaceOf(cluster: KubeObject, written: string): string | undefined {
+  return tablespacesOf(cluster).find((name) => inClaim(name) === written);
+}
+
+function tablespacesOf(cluster: KubeObject): string[] {
+  return listAt(cluster, 'spec', 'tablespaces').flatMap((one) => textAt(one, 'name') ?? []);
+}
+
 /** A claim is named after its tablespace in lower case, with dashes. */
-function tablespaceOf(cluster: KubeObject, inClaim: string): string | undefined {
-  const names = listAt(cluster, 'spec', 'tablespaces').flatMap((one) => textAt(one, 'name') ?? []);
-  return names.find((name) => name.replace(/^_/, '1').replaceAll('_', '-').toLowerCase() === inClaim);
+function inClaim(tablespace: string): string {
+  return tablespace.replace(/^_/, '1').replaceAll('_', '-').toLowerCase();
 }

@@ -44,4 +44,6 @@ export interface Adoption {
   readonly role: readonly string[];
   /** The member that a claim belongs to, by the name of the claim. */
   readonly memberOf: (claim: string) => string;
+  /** All claims that this member of the database needs. */
+  readonly claimsOf: (database: KubeObject, member: string) => readonly string[];
 }

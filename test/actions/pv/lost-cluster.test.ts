@@ -68,6 +68,15 @@ it('pv/rebuild takes the class of each disk of a database from its Cluster', asy
 });
 
 it.each([
+  [{ walStorage: {} }, 'orders-1-wal'],
+  [{ tablespaces: [{ name: 'Cold_Rows' }] }, 'orders-1-tbs-cold-rows'],
+])('pv/rebind misses a volume that a member of a database needs beside its data: %j', async (spec, name) => {
+  const objects = [nodeObject(), pvObject({ claim: 'shop/orders-1' })];
+  const still = { objects, volumes: [ec2VolumeFor('vol-0', 'orders-1')], files: filesOf(database(spec)) };
+  expect(blockedBecause(await planIn(pvRebind, WHOLE, still))).toContain(`names claim shop/${name}`);
+});
+
+it.each([
   ['Delete', true],
   ['Retain', false],
 ])('advice to delete a claim whose volume has policy %s keeps the disk first: %s', async (policy, isKeptFirst) => {

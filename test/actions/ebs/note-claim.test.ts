@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { ebsNoteClaim } from '../../../src/actions/ebs/note-claim.ts';
+import { ec2Tag } from '../../../src/changes/ec2-tag.ts';
+import { ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
+import type { Ec2Volume } from '../../inventory/still-world.ts';
+import { changesIn, planIn } from '../planning.ts';
+
+const NOTE = { 'drctl/pvc/namespace': 'shop', 'drctl/pvc/name': 'files' };
+const earlier = ec2VolumeFor('vol-0', 'uploads');
+const tagged = (tags: Record<string, string>): Ec2Volume => ({ ...earlier, tags: { ...earlier.tags, ...tags } });
+const plan = (disk: Ec2Volume, choices: Record<string, string> = { 'shop/files': 'vol-0' }, phase = 'Bound') => {
+  const objects = [pvObject({ claim: 'shop/files', handle: 'vol-0', phase })];
+  return planIn(ebsNoteClaim, { namespace: 'shop' }, { objects, volumes: [disk] }, { choices });
+};
+
+it.each([
+  ['of another claim', earlier],
+  ['without tags', { ...earlier, tags: {} }],
+  ['that was moved before', tagged({ ...NOTE, 'drctl/pvc/name': 'pictures' })],
+])('notes the claim on a chosen disk %s, and never advises to take the note away', async (_what, disk) => {
+  const changes = changesIn(await plan(disk));
+  expect(changes.map(({ after }) => after)).toEqual([{ tags: NOTE }]);
+  expect(changes.flatMap((one) => ec2Tag.leaves?.(one, null).switches ?? [])).toEqual([]);
+});
+
+it.each([
+  ['that nobody chose: a claim on a wrong disk must not look right', () => plan(earlier, {})],
+  ['that the claim is not on yet', () => plan(earlier, undefined, 'Released')],
+  ['that was made for the claim', () => plan(ec2VolumeFor('vol-0', 'files'))],
+  ['that has the note', () => plan(tagged(NOTE))],
+  ['of which nobody can tell the cluster', () => plan(tagged({ KubernetesCluster: 'a', 'eks:eks-cluster-name': 'b' }))],
+])('leaves alone a disk %s', async (_what, planned) => {
+  expect((await planned()).effect).toBe('satisfied');
+});
