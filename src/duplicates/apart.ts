@@ -17,7 +17,7 @@ const ENVIRONMENT =
 const PUT_AWAY =
   /(?:^|\/)(?:\.[^/.][^/]*|_?(?:archived?|disabled)|[^/]+\.(?:bak|old|disabled)|testdata|_*fixtures_*)\//;
 const TO_READ =
-  /(?:^|\/)(?:docs?|documentation|examples?(?:[-_][^/]+)?|samples?|experimental|hack|local(?:-(?:dev|env|stack))?|tests)\//;
+  /(?:^|\/)(?:docs?|documentation|examples?(?:[-_][^/]+)?|samples?|experimental|hack|scratch|drafts?|wip|playground|local(?:-(?:dev|env|stack))?|tests)\//;
 
 /** Up to a folder that is named as a version. */
 const VERSION = /^(?:.*\/)?(?:[\w-]+-)?v?\d+\.\d+[^/]*(?=\/)/;

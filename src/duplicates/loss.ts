@@ -1,5 +1,6 @@
 import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
+import type { Owner } from './manifest.ts';
 import { guardOf, isOfSet, RELEASE, takenFrom } from './prune.ts';
 import { isManaged } from './rivals.ts';
 
@@ -23,7 +24,7 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
   const takes = takenFrom({ kind, group });
   const object = `the ${kind}${takes === undefined ? '' : ` with ${takes}`}`;
   const guards = manifests.map(({ owner }, at) => guardOf(values[at], owner));
-  if (guards.every((guard) => guard !== undefined && guard !== 'Prune=confirm'))
+  if (guards.every(isKept))
     return {
       text: `${[...new Set(guards)].join(' or ')} keeps ${object} when one of its owners drops it.`,
       isGrave: false,
@@ -32,14 +33,17 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
   if (isOfOne(manifests)) return { text: '', isGrave: false, isNone: true };
   if (owners.size < 2)
     return {
-      text: `When somebody removes one of these manifests, ${object} can be deleted. The others still need it.`,
+      text: `Somebody who removes one of these manifests can delete ${object}. The others still need it.`,
       isGrave: false,
     };
   const names = [...owners.keys()];
   const all = anyOf(names, 'and');
-  const prunes = [...owners.values()].filter((owner) => owner.deletes);
+  const isKeptBy = ({ label }: Owner): boolean =>
+    manifests.every(({ owner }, at) => owner?.label !== label || isKept(guards[at]));
+  const open = [...owners.values()].filter((owner) => !isKeptBy(owner));
+  const prunes = open.filter((owner) => owner.deletes);
   // Flux deletes only with `prune`; an Application also when somebody says so
-  const mayDelete = prunes.length > 0 ? prunes : [...owners.values()].filter(({ tool }) => tool !== 'flux');
+  const mayDelete = prunes.length > 0 ? prunes : open.filter(({ tool }) => tool !== 'flux');
   if (mayDelete.length === 0)
     return { text: `${all} apply it, and none of them deletes anything.`, isGrave: false, isNone: true };
   const verb = prunes.length > 0 ? 'deletes' : 'can delete';
@@ -55,6 +59,10 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
     isGrave: prunes.length > 0 && takes !== undefined,
     ...(prunes.length > 0 && { isShared: true }),
   };
+}
+
+function isKept(guard: string | undefined): boolean {
+  return guard !== undefined && guard !== 'Prune=confirm';
 }
 
 function anyOf(labels: readonly string[], word: 'and' | 'or'): string {

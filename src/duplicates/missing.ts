@@ -5,8 +5,8 @@ import type { Manifest } from './manifest.ts';
 import { isTrue } from './spelled.ts';
 
 export interface Missing {
-  /** Whether kustomize refuses to build the folder for `by`. Then its owner changes nothing and deletes nothing. */
-  readonly isRefused: (by: Manifest, deployment: Deployment, folder: string) => boolean;
+  /** Whether kustomize refuses to build the folder for `by`. Then its owner changes nothing and deletes nothing. `read`: the files and folders that it begins with. */
+  readonly isRefused: (by: Manifest, deployment: Deployment, folder: string, read: readonly string[]) => boolean;
   /** Components that only deployments name. What a kustomization names is told where that is read. */
   readonly notSeen: () => readonly NotRead[];
 }
@@ -16,7 +16,7 @@ export function missingAmong(kustomizations: readonly Kustomization[]): Missing 
   const byFolder = new Map(kustomizations.map((one) => [one.folder, one]));
   const notSeen = new Map<string, NotRead>();
   return {
-    isRefused: (by, deployment, folder) => {
+    isRefused: (by, deployment, folder, read) => {
       const named = componentsOf(deployment, folder);
       const lost = isTrue(deployment.fields['ignoreMissingComponents'])
         ? []
@@ -25,7 +25,7 @@ export function missingAmong(kustomizations: readonly Kustomization[]): Missing 
         const reason = `${labelOf(by)} names a component that is not there, and is not built: ${path}`;
         notSeen.set(`${by.file}\0${reason}`, { file: by.file, line: by.line, reason });
       }
-      const open = new Set([folder, ...named]);
+      const open = new Set([...read, ...named]);
       // a Set gives what is added while it is read
       for (const path of open) {
         const one = byFolder.get(path);

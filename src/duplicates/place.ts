@@ -91,7 +91,8 @@ export function place(all: Written): Placement {
       if (begun.has(key)) continue;
       begun.add(key);
       for (const { folder, owner } of meantBy(deployment, parts)) {
-        if (missing.isRefused(one, deployment, folder)) stuck.add(readFrom(deployment));
+        if (missing.isRefused(one, deployment, folder, readIn(deployment, folder, parts)))
+          stuck.add(readFrom(deployment));
         const known = built.get(owner.label) ?? [];
         built.set(owner.label, [...known, { by: one.file, folder, components: componentsOf(deployment, folder) }]);
         const builds = owner.tool === 'flux' || parts.isKustomization(folder);

@@ -73,7 +73,7 @@ export function renamedReleases(kept: readonly Move[]): string[] {
   return [...new Set(renamed.map(([after]) => labelOf(after)))];
 }
 
-/** One line for all charts that come from elsewhere. */
+/** One line for all charts that come from elsewhere, and one for each that may say where a cluster begins. */
 export function chartsNotSeen(manifests: readonly Manifest[]): NotRead[] {
   const remote = manifests.flatMap((one) =>
     releasesOf(one).flatMap(({ chart, isRemote }) => (isRemote ? [{ one, chart }] : [])),
@@ -82,7 +82,14 @@ export function chartsNotSeen(manifests: readonly Manifest[]): NotRead[] {
   const charts = [...new Set(remote.map(({ chart }) => chart))];
   if (!first) return [];
   const count = charts.length === 1 ? '1 chart is' : `${charts.length} charts are`;
-  return [{ file: first.one.file, line: first.one.line, reason: `${count} not in this repository: ${listed(charts)}` }];
+  const reason =
+    'its own values have no instance.sync, and valuesFrom is not read: what the Flux Operator syncs first is not followed';
+  return [
+    ...remote.flatMap(({ one: { file, line, deploys }, chart }) =>
+      chart === 'flux-instance' && !deploys ? [{ file, line, reason }] : [],
+    ),
+    { file: first.one.file, line: first.one.line, reason: `${count} not in this repository: ${listed(charts)}` },
+  ];
 }
 
 function releasesOf(one: Manifest): Release[] {

@@ -1,7 +1,9 @@
+import { join } from 'node:path/posix';
 import { applicationTargetOf, sourcesText, type ApplicationTarget } from '../duplicates/application.ts';
 import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
+import { dataKindsIn, installedAmong } from '../duplicates/chart-folders.ts';
 import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
 import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
 import { hasPlainName, homeFolder, homeOf, type Surroundings } from '../duplicates/identity.ts';
@@ -53,6 +55,8 @@ export interface ManifestChanges {
   readonly renamedReleases: readonly string[];
   /** What holds data and has gone, and of which drctl found nobody who deploys it. Somebody outside of the input may. */
   readonly ownerless: readonly Manifest[];
+  /** Templates that are gone from a chart, and that made something with data: `charts/shop/templates/pvc.yaml (PersistentVolumeClaim)`. */
+  readonly templates: readonly string[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -62,7 +66,9 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   );
   const before = { ...earlier, manifests: standing.before };
   const after = { ...later, manifests: standing.after };
-  const isPrunable = prunableAmong(before.manifests);
+  const [isDeployed, isInstalled] = [prunableAmong(before.manifests), installedAmong(before.manifests)];
+  const isPrunable = (one: Manifest): boolean =>
+    isDeployed(one) || (one.unrendered !== undefined && hasPlainName(one) && isInstalled(one.unrendered.folder));
   const found = compareIdentities(before.manifests, after.manifests, surroundings);
   const moved = found.moved.filter((one) => isPrunable(one.before));
   // an owner in an archive was in no cluster, and neither was what only it deployed
@@ -105,6 +111,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ownerless: [...found.removed, ...found.moved.map((one) => one.before)].filter(
       (one) => !isManaged(one.owner) && !isPrunable(one) && !unused.has(one) && takenFrom(one) !== undefined,
     ),
+    templates: await goneTemplates(earlier, later),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
       before,
@@ -190,6 +197,20 @@ function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
   return new Set(
     begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
   );
+}
+
+/** Those without an expression are objects, and judged as such. */
+async function goneTemplates(before: Scan, after: Scan): Promise<string[]> {
+  const left = new Set(after.files.map(({ shown }) => shown));
+  const folders = before.unrendered.map(({ folder }) => join(folder, 'templates/'));
+  const gone = before.files.filter(({ shown }) => !left.has(shown) && folders.some((one) => shown.startsWith(one)));
+  const found: string[] = [];
+  for (const { shown } of gone) {
+    const text = await before.reread(shown).catch(() => '');
+    const kinds = text.includes('{{') ? dataKindsIn(text) : [];
+    if (kinds.length > 0) found.push(`${shown} (${kinds.join(', ')})`);
+  }
+  return found;
 }
 
 /** What they make is not known here. */

@@ -115,7 +115,11 @@ async function scanRoot(
   const isToolFile = toolFilesAmong(given, read.kustomizations.values(), read.manifests);
   const problems = into.unreadable.splice(before.unreadable);
   for (const one of problems) (isToolFile(one.file) ? into.ignored : into.unreadable).push(one);
-  if (into.objects === before.objects && into.unreadable.length === before.unreadable)
+  if (
+    into.objects === before.objects &&
+    into.unreadable.length === before.unreadable &&
+    listing.unreadable.length === 0
+  )
     into.unreadable.push(nothingIn(paths[0] ?? '-'));
   const followed = new Set<string>();
   for (let fresh: readonly Manifest[] = read.manifests; fresh.length > 0;) {

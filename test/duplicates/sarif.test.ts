@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { duplicatesSarif } from '../../src/cli/render/duplicates-sarif.ts';
-import { application, manifest, reportOf } from './folder.ts';
+import { application, commitIn, type Files, flux, folderOf, manifest, reportIn, reportOf } from './folder.ts';
 
 interface Sarif {
   readonly version: string;
@@ -36,6 +36,7 @@ describe('SARIF', () => {
     expect(results.map(({ ruleId, level }) => [ruleId, level])).toEqual([
       ['redefinition', 'error'],
       ['copy', 'note'],
+      ['not-seen', 'note'],
       ['unreadable', 'warning'],
     ]);
     expect(results[0]).toMatchObject({
@@ -52,5 +53,44 @@ describe('SARIF', () => {
   it('without findings is a document without results: code review closes what it had', async () => {
     const { runs } = await sarifOf({ 'a.yaml': manifest('v1', 'ConfigMap', 'web', 'shop') });
     expect(runs[0].results).toEqual([]);
+  });
+});
+
+describe('what drctl cannot judge is a result too', () => {
+  const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
+  const web = { 'apps/web.yaml': application('web', 'web'), 'web/a.yaml': manifest('v1', 'ConfigMap', 'a') };
+  const chart = { ...web, 'apps/db.yaml': application('db', 'db'), 'db/Chart.yaml': 'name: db\n' };
+  const built = { 'k.yaml': flux('k', './k'), 'k/shop/kustomization.yaml': 'resources: [pvc.yaml]\n' };
+  const templated = claim.replace('data', '"{{ .Release.Name }}"');
+
+  it.each<[string, Files, Files, string]>([
+    ['a claim without a known deployer', web, { 'db/pvc.yaml': claim }, 'not-judged: NOT JUDGED: gone or renamed'],
+    [
+      'a template of a claim',
+      chart,
+      { 'db/templates/pvc.yaml': templated },
+      'not-judged: NOT JUDGED: gone from a chart: db/templates/pvc.yaml',
+    ],
+    ['a claim in a chart that is installed', chart, { 'db/templates/pvc.yaml': claim }, 'deletion: With prune'],
+    [
+      'a file that a kustomization below the folder of Flux names',
+      built,
+      { 'k/shop/pvc.yaml': claim },
+      'not-judged: Kustomization flux-system/k cannot sync',
+    ],
+  ])('where a change deletes %s', async (_what, stays, goes, said) => {
+    const root = folderOf({});
+    commitIn(root, { ...stays, ...goes });
+    commitIn(root, stays);
+    const { runs } = duplicatesSarif(await reportIn(root, { changedSince: 'HEAD~1..HEAD' })) as Sarif;
+    const warnings = runs[0].results.filter(({ level }) => level === 'warning');
+    expect(warnings.map(({ ruleId, message }) => `${ruleId}: ${message.text}`)).toEqual([
+      expect.stringContaining(said),
+    ]);
+  });
+
+  it('where a chart is not rendered', async () => {
+    const { runs } = await sarifOf({ ...chart, 'db/templates/pvc.yaml': templated });
+    expect(runs[0].results).toMatchObject([{ ruleId: 'not-seen', level: 'note' }]);
   });
 });

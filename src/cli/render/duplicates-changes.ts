@@ -28,7 +28,14 @@ export function changesJson(changes: Changes): unknown {
       takes: takes ?? null,
     })),
     notFound: changes.stuck,
-    notJudged: [...new Set([...changes.revised, ...changes.renamedReleases, ...changes.ownerless.map(label)])],
+    notJudged: [
+      ...new Set([
+        ...changes.revised,
+        ...changes.renamedReleases,
+        ...changes.ownerless.map(label),
+        ...changes.templates,
+      ]),
+    ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
       ...placed(manifest),
       cluster: manifest.owner?.home || null,
@@ -49,12 +56,9 @@ const MOST_OWNERS = 4;
 
 /** `isWhole`: everything in the input could be read and followed. */
 export function changesLines(changes: Changes, isWhole: boolean, width: number, paint: Paint): string[] {
-  const { since, moved, applications, pruned, stuck, handedOver, revised, renamedReleases, ownerless } = changes;
-  if (
-    [moved, applications, pruned, stuck, handedOver, revised, renamedReleases, ownerless].every(
-      (list) => list.length === 0,
-    )
-  )
+  const { since, moved, applications, pruned, handedOver } = changes;
+  const open = notJudgedTexts(changes);
+  if ([moved, applications, pruned, handedOver, open].every((list) => list.length === 0))
     return [
       ...wrapped(
         isWhole
@@ -75,10 +79,7 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
       return [...wrapped(said, width, '', '  '), `  ${after.file}:${after.line}`];
     }),
     ...more(moved.length - MOST, 'changes of identity'),
-    ...(stuck.length === 0 ? [] : wrapped(stuckText(stuck), width, '', '  ')),
-    ...(revised.length === 0 ? [] : wrapped(revisedText(revised), width, '', '  ')),
-    ...(renamedReleases.length === 0 ? [] : wrapped(renamedText(renamedReleases), width, '', '  ')),
-    ...(ownerless.length === 0 ? [] : wrapped(ownerlessText(ownerless), width, '', '  ')),
+    ...open.flatMap((text) => wrapped(text, width, '', '  ')),
     ...(pruned.length === 0
       ? []
       : [`Argo CD or Flux, with prune, would delete ${deleted.length} of what was there at ${since}:`]),
@@ -86,6 +87,21 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
     ...more(pruned.length - MOST, 'to delete'),
     '',
   ];
+}
+
+/** What a change may do beside what it is known to delete. Every format says these: silence would read as "nothing is deleted". */
+export function notJudgedTexts({ stuck, revised, renamedReleases, ownerless, templates }: Changes): string[] {
+  return [
+    ...(stuck.length === 0 ? [] : [stuckText(stuck)]),
+    ...(revised.length === 0 ? [] : [revisedText(revised)]),
+    ...(renamedReleases.length === 0 ? [] : [renamedText(renamedReleases)]),
+    ...(ownerless.length === 0 ? [] : [ownerlessText(ownerless)]),
+    ...(templates.length === 0 ? [] : [templatesText(templates)]),
+  ];
+}
+
+function templatesText(gone: readonly string[]): string {
+  return `NOT JUDGED: gone from a chart: ${listed(gone)}. Unless another template makes the same, that is deleted, and data may go with it.`;
 }
 
 function stuckText(owners: readonly string[]): string {

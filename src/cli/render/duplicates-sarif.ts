@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type { Occurrence } from '../../duplicates/explain.ts';
 import type { DuplicatesReport, Finding } from '../../operations/duplicates.ts';
 import { VERSION } from '../version.ts';
-import { prunedRow } from './duplicates-changes.ts';
+import { notJudgedTexts, prunedRow } from './duplicates-changes.ts';
 
 const RULES = {
   redefinition: 'One Application name with two destinations or sources',
@@ -12,6 +12,8 @@ const RULES = {
   redirected: 'An Application that deploys elsewhere, or something else, than before',
   identity: 'An object that changes its identity: one is deleted, another made',
   deletion: 'An object that Argo CD or Flux would delete, with prune',
+  'not-judged': 'A change of which drctl cannot tell what it deletes',
+  'not-seen': 'Input that would have to be rendered or fetched to be compared',
   unreadable: 'Input that could not be read',
 } as const;
 
@@ -51,12 +53,30 @@ export function duplicatesSarif(report: DuplicatesReport): unknown {
             ),
           ),
           ...deletionResults(report),
+          ...(changes ? notJudgedTexts(changes) : []).map((text) => result('not-judged', 'warning', text, [WHOLE])),
+          ...notSeenResults(report),
           ...report.unreadable.map((one) => result('unreadable', 'warning', `Not compared: ${one.reason}`, [one])),
         ],
       },
     ],
   };
 }
+
+/** Code scanning takes no result without a place. */
+const WHOLE: Place = { file: '.', line: 1 };
+
+/** One for all: nearly every repository has some, and the text has the list. */
+function notSeenResults({ notSeen, unrendered }: DuplicatesReport): unknown[] {
+  const parts = [
+    ...notSeen.map(({ file, reason }) => `${file}: ${reason}`),
+    ...unrendered.map(({ folder }) => `${folder}: this chart is not rendered`),
+  ];
+  if (parts.length === 0) return [];
+  const more = parts.length > SHOWN ? ` And ${parts.length - SHOWN} more: without --sarif, drctl lists them.` : '';
+  return [result('not-seen', 'note', `Not compared: ${parts.slice(0, SHOWN).join('; ')}.${more}`, [WHOLE])];
+}
+
+const SHOWN = 5;
 
 /** What only gets another identity has its result already. */
 function deletionResults({ changes }: DuplicatesReport): unknown[] {
