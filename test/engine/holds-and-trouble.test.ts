@@ -45,6 +45,20 @@ describe('a hold', () => {
     ]);
   });
 
+  it('that takes several batches is done again on one answer', async () => {
+    const slow = { ...freeze, with: { ...freeze.with, twice: true, oneByOne: true } };
+    const bench = new Bench(runbookOf({ p: { freeze: slow, b: gated, unfreeze } }));
+    const yes = answers({ hold: 'again' });
+    const result = await bench.run({
+      script: (question) => {
+        if (question.step === 'b') bench.world.set('freeze', { first: 'molten', second: 'molten' });
+        return yes(question);
+      },
+    });
+    expect(result).toMatchObject({ exit: 'done' });
+    expect(bench.host.questions).toEqual(['run:confirm', 'b:confirm', 'freeze:hold']);
+  });
+
   it('broken while a question is on screen takes its place within thirty seconds; the question comes back', async () => {
     const bench = held();
     let left = 0;

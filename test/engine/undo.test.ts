@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DrctlError } from '../../src/model/errors.ts';
+import type { Question } from '../../src/model/question.ts';
 import { planUndo } from '../../src/engine/steps/undo-step.ts';
 import { runUndo } from '../../src/engine/runs/undo.ts';
 import { Crashing, Dead } from '../crash/crashing.ts';
@@ -60,6 +61,21 @@ describe('undo', () => {
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
   });
 
+  it('of a step that was done twice takes each change back once, and says that the run still needs it', async () => {
+    const bench = new Bench(
+      runbookOf({ p: { a: { until: 'z' }, m: { gate: { at: 'before', confirm: true } }, z: {} } }),
+    );
+    const script = (question: Question): string =>
+      question.step === 'm' ? 'no' : question.kind === 'hold' ? 'again' : 'yes';
+    await bench.run({ script });
+    await undo(bench, 'a');
+    await bench.resume({ script });
+    let asked = '';
+    const ended = await undo(bench, 'a', { script: ({ text }) => ((asked = text), 'yes') });
+    expect(asked).toMatch(/^Undo 1 change .* The run needs it until /);
+    expect(ended).toMatchObject({ exit: 'done' });
+  });
+
   it('of a step that wanted the name of the target wants it again before the step is repeated', async () => {
     const gate = { at: 'before', confirm: 'type-target' } as const;
     const bench = new Bench(runbookOf({ p: { a: { gate }, m: { gate: { at: 'before', confirm: true } } } }));
@@ -109,7 +125,7 @@ describe('undo', () => {
     await bench.run();
     await expect(undo(bench, 'q')).rejects.toMatchObject({
       code: 'UnknownStep',
-      nextSteps: [expect.stringMatching(/^drctl undo \S+ z # /), expect.stringMatching(/^drctl undo \S+ a # /)],
+      nextSteps: [expect.stringMatching(/: drctl undo \S+ z$/), expect.stringMatching(/: drctl undo \S+ a$/)],
     });
   });
 

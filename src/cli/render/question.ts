@@ -40,7 +40,10 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
   const room = rows - above.length - answers.length - BELOW;
   const [first] = card?.evidence ?? [];
   const table = first && room >= FEWEST ? cutTo(evidenceLines(first, width), room - 1) : [];
-  const found = card?.found === undefined ? [] : wrapped(`Found: ${sentence(card.found)}`, width);
+  const found =
+    card?.found === undefined || question.text.includes(card.found)
+      ? []
+      : wrapped(`Found: ${sentence(card.found)}`, width);
   // what is compared says more
   const between = [[...found, ''], ['']].find(({ length }) => table.length + length < room) ?? [];
   return [...above, ...between, ...table, ...(table.length > 0 ? [''] : []), ...answers];

@@ -174,15 +174,22 @@ export function certainDeletions({ consequences = [] }: Change): Consequence[] {
 /** The consequences in words, for a plan or a card: the same of many objects once, with their number. */
 export function consequenceLines(changes: readonly Change[]): string[] {
   const all = changes.flatMap(({ consequences = [] }) => [...consequences]);
-  const alike = Map.groupBy(all, (one) => [one.effect, one.object.kind, one.data, one.may, one.through].join('|'));
-  return [...alike.values()].flatMap(([first, ...more]) => (first ? [lineOf(first, more.length)] : []));
+  const alike = Map.groupBy(all, (one) =>
+    [one.effect, one.effect === 'deletes' || one.object.kind, one.data, one.may, one.through].join('|'),
+  );
+  return [...alike.values()].flatMap(([first, ...more]) => (first ? [lineOf(first, more)] : []));
 }
 
-function lineOf({ effect, object, through, data, may }: Consequence, more: number): string {
+/** One reason is said once, with the first object of each kind. */
+function lineOf(first: Consequence, more: readonly Consequence[]): string {
+  const { effect, object, through, data, may } = first;
   if (effect === 'exposes') return `${labelOf(object)} is open: ${through}`;
   if (effect === 'empties') return `${labelOf(object)} may start without its data: ${through}`;
-  const what = `${labelOf(object)}${more === 0 ? '' : ` and ${more} more`}`;
-  return `${may === true ? 'may also delete' : 'also deletes'} ${what}${DATA_WORDS[data]}: ${through}`;
+  const kinds = [...Map.groupBy([first, ...more], (one) => one.object.kind).values()];
+  const what = kinds.flatMap(([one, ...others]) =>
+    one ? `${labelOf(one.object)}${others.length === 0 ? '' : ` and ${others.length} more`}` : [],
+  );
+  return `${may === true ? 'may also delete' : 'also deletes'} ${what.join(', ')}${DATA_WORDS[data]}: ${through}`;
 }
 
 const DATA_WORDS = {

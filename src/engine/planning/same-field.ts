@@ -9,6 +9,13 @@ export function writeSameField(later: Change, earlier: Change): boolean {
   return later.after === null || fieldsIn(later.after).some((field) => fields.has(field));
 }
 
+/** Whether a later Change writes all that an earlier one writes: the step was done again. */
+export function writesAgain(later: Change, earlier: Change): boolean {
+  if (objectKeyOf(later.object) !== objectKeyOf(earlier.object)) return false;
+  const fields = new Set(fieldsIn(later.after));
+  return fieldsIn(earlier.after).every((field) => fields.has(field));
+}
+
 /** `spec.replicas`: each value that a Change writes, by its path. */
 function fieldsIn(value: Json, path = ''): string[] {
   if (!isJsonObject(value)) return [path];

@@ -23,7 +23,7 @@ export function stepToUndo(
   if (titled && others.length === 0) return titled.id;
   const commands = steps
     .filter((step) => isReversible(doneChanges(step), kinds))
-    .map(({ id }) => `${drctlCommand('undo', shortRun(run), id)} # ${titleOfStep(state, id)}`);
+    .map(({ id }) => `${titleOfStep(state, id)}: ${drctlCommand('undo', shortRun(run), id)}`);
   const what = name === undefined ? 'name the step to undo' : `the run has begun no step "${name}"`;
   const which =
     commands.length === 0 ? 'It has done nothing that drctl can undo' : 'These have changes with a way back';

@@ -8,6 +8,7 @@ import { tellNews } from './news.ts';
 import { reestablish } from './reestablish.ts';
 import { DEFAULT_TIMEOUT, Patience } from '../time.ts';
 import { recover } from './trouble.ts';
+import { verdictOn } from './verdict.ts';
 
 /** Resolves when every hold but `own` is as it should be, or a person has said to go on. One at a time. */
 export function keepHolds(context: RunContext, own?: string): Promise<void> {
@@ -38,9 +39,15 @@ async function keepOne(instance: Instance, context: RunContext, broken: () => vo
     }
     broken();
     const planned = await foreseenStep(plannedStepOf(look, context.planning), context.planning);
-    const mayTakeEffect = restoring && changesOf(planned).length === 0 && waiting.elapsed < DEFAULT_TIMEOUT;
-    if (mayTakeEffect) await context.clock.sleep(waiting.nextPause(), context.drain.signal);
-    else restoring = await askWhatNow(planned, instance, context);
+    const isLeft = changesOf(planned).length > 0;
+    // one yes covers all batches of what was shown: a freeze goes from the roots down
+    const isApproved = restoring && (!isLeft || verdictOn(planned, instance, context).covered);
+    if (!isApproved || waiting.elapsed >= DEFAULT_TIMEOUT) {
+      restoring = await askWhatNow(planned, instance, context);
+      continue;
+    }
+    await context.clock.sleep(waiting.nextPause(), context.drain.signal);
+    if (isLeft && !context.drain.active) await reestablish(instance, context);
   }
 }
 

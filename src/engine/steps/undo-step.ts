@@ -10,14 +10,15 @@ import { CANNOT_SEE, type ReadWorld } from '../../ports/read-world.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
 import { withinBudget } from '../performing/budget.ts';
 import type { RunContext } from './run-context.ts';
-import type { Instance } from '../planning/environment.ts';
+import { baseOf, type Instance } from '../planning/environment.ts';
+import { actionOf } from '../planning/look.ts';
 import { performItems } from '../performing/execute.ts';
 import { kindOf } from '../planning/kind-of.ts';
 import { consequenceLines, foreseenChanges, hasUnknown, refusalOf, type Foreseeing } from '../planning/foreseen.ts';
 import { Patience } from '../time.ts';
 import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
-import { writeSameField } from '../planning/same-field.ts';
+import { writesAgain, writeSameField } from '../planning/same-field.ts';
 import { sureOfCluster } from './reestablish.ts';
 import { settleLost } from './settle-lost.ts';
 import { recover } from './trouble.ts';
@@ -42,8 +43,12 @@ export async function planUndo(
 ): Promise<UndoPlan> {
   const changes: Change[] = [];
   const left: { object: string; because: string }[] = [];
+  const taken: Change[] = [];
   for (const done of doneIn(state, step).toReversed()) {
     const back = await wayBack(done, kinds, world);
+    // both still show, so they wrote the same: the later one knows what was there last
+    if (typeof back !== 'string' && taken.some((later) => writesAgain(later, done.begun.change))) continue;
+    if (typeof back !== 'string') taken.push(done.begun.change);
     if (back === AS_BEFORE && !changes.some((one) => writeSameField(one, done.begun.change))) continue;
     if (typeof back === 'string') left.push({ object: labelOf(done.begun.change.object), because: back });
     else changes.push(back);
@@ -183,7 +188,7 @@ function plannedUndo({ id, step }: Instance, { changes }: UndoPlan): PlannedStep
 }
 
 /** Taking back what deletes, or anything on production, wants the target's name. */
-function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: Pick<RunContext, 'executor' | 'target'>): Ask {
+function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext): Ask {
   const grave = worstRisk(plan.changes.map((change) => change.risk)) === 'destructive';
   const typed = grave || context.target.class === 'production';
   const { kinds } = context.executor;
@@ -193,8 +198,9 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: Pick<RunCon
     kind: typed ? 'type-target' : 'confirm',
     planned,
     step: plan.step,
-    about: { undo: plan.step, changes: plan.changes },
-    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${left.length} stay as they are.`}`,
+    // a yes to an earlier undo of the same changes is no yes to this one
+    about: { undo: plan.step, changes: plan.changes, after: doneIn(context.recorder.state, planned.id).length },
+    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${left.length} stay as they are.`}${stillNeededText(plan.step, context)}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',
@@ -204,3 +210,16 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: Pick<RunCon
     unforeseen: hasUnknown(planned),
   };
 }
+
+/** What a run holds off until a later step, it relies on. A person who undoes that mostly does not think of what follows. */
+function stillNeededText(step: string, { runbook, recorder, planning }: RunContext): string {
+  const steps = runbook.phases.flatMap((phase) => phase.steps);
+  const own = steps.find(({ id }) => id === baseOf(step));
+  const end = steps.find(({ id }) => id === own?.until);
+  if (!own || !end || recorder.state.steps[end.id] !== undefined) return '';
+  const { establishes = '' } = actionOf(planning.catalogue, own.uses);
+  const then = DEPLOYERS.has(establishes) ? ' What syncs again can start all that the run has stopped.' : '';
+  return ` The run needs it until "${end.title}".${then}`;
+}
+
+const DEPLOYERS: ReadonlySet<string> = new Set(['freeze', 'suspension']);

@@ -22,6 +22,8 @@ const setInput = z.object({
   risk: z.enum(RISKS).default('safe'),
   /** Also a second field per box, written after the first. */
   twice: z.boolean().default(false),
+  /** Only the first Change of a box is ready. */
+  oneByOne: z.boolean().default(false),
   blocked: z.string().optional(),
 });
 
@@ -98,7 +100,7 @@ function planSet(
 }
 
 function itemsOf(
-  input: Pick<z.infer<typeof setInput>, 'boxes' | 'also'>,
+  input: Pick<z.infer<typeof setInput>, 'boxes' | 'also' | 'oneByOne'>,
   seen: readonly KubeObject[],
   risk: (typeof RISKS)[number],
   twice: boolean,
@@ -113,7 +115,12 @@ function itemsOf(
     const ready = (object?.['status'] as { ready?: boolean } | undefined)?.ready === true;
     if (changes.length === 0 && ready) return [];
     return [
-      { key: name, changes, ready: changes.length, because: changes.length > 0 ? 'write' : `${name} is not ready` },
+      {
+        key: name,
+        changes,
+        ready: input.oneByOne ? Math.min(1, changes.length) : changes.length,
+        because: changes.length > 0 ? 'write' : `${name} is not ready`,
+      },
     ];
   });
 }
