@@ -96,8 +96,7 @@ export function notHere(program: string, names: readonly string[], situation: Si
 export function strangersLeft(names: readonly string[]): { readonly mind?: string } {
   if (names.length === 0) return {};
   const more = names.length > 3 ? ` and ${names.length - 3} more` : '';
-  const verb = names.length === 1 ? 'deploys' : 'deploy';
   return {
-    mind: `drctl cannot stop ${names.slice(0, 3).join(', ')}${more}, which also ${verb} here: stop it where it runs`,
+    mind: `objects here were deployed by ${names.slice(0, 3).join(', ')}${more}, which drctl cannot stop. If that still exists, stop it where it runs`,
   };
 }

@@ -68,7 +68,9 @@ function isScratch({ object, endpoint }: Thing, view: ClusterView): boolean {
 }
 
 function snapshotData(snapshot: Thing, view: ClusterView): Data {
-  const name = textAt(snapshot.object, 'status', 'boundVolumeSnapshotContentName');
+  const name =
+    textAt(snapshot.object, 'status', 'boundVolumeSnapshotContentName') ??
+    textAt(snapshot.object, 'spec', 'source', 'volumeSnapshotContentName');
   const content = view
     .ofKind('snapshot.storage.k8s.io', 'VolumeSnapshotContent')
     .find(({ endpoint, object }) => endpoint === snapshot.endpoint && object.metadata.name === name);

@@ -6,7 +6,8 @@ import { digestOf } from '../../src/model/digest.ts';
 import type { Json } from '../../src/model/json.ts';
 import type { Planned } from '../../src/model/action.ts';
 import { Bench, nextChange } from './law-bench.ts';
-import { until, type LawWorld } from './law-worlds.ts';
+import { until } from './laid-volumes.ts';
+import type { LawWorld } from './law-worlds.ts';
 
 const itemsOf = (planned: Planned) => (planned.effect === 'changes' ? planned.items : []);
 const changesOf = (planned: Planned): Change[] => itemsOf(planned).flatMap((item) => [...item.changes]);

@@ -9,7 +9,7 @@ import { Sandbox } from '../../src/sandbox/sandbox.ts';
 import type { KubeObject, ResourceName } from '../../src/sandbox/types.ts';
 import { nextChange } from './law-bench.ts';
 import { openTestWorld, type TestWorld } from './law-world.ts';
-import { until } from './law-worlds.ts';
+import { until } from './laid-volumes.ts';
 
 const APP = `
 apiVersion: v1

@@ -3,6 +3,7 @@ import { createVolume } from '../../src/sandbox/ec2/volumes.ts';
 import { createSnapshot } from '../../src/sandbox/ec2/snapshots.ts';
 import type { OwnerReference } from '../../src/sandbox/types.ts';
 import { type Admin, adminOf, type Name } from './admin.ts';
+import { layAftermath } from './aftermath.ts';
 import { DRIVER, DRIVER_NAME } from './controllers/disk-driver.ts';
 import { POLICY } from './controllers/janitor.ts';
 import { PROTECTION } from './controllers/snapshotter.ts';
@@ -49,6 +50,7 @@ export async function lay(world: World, sandbox: Sandbox): Promise<void> {
   if (world.hasJanitor) await admin.create(keeping);
   if (world.isLeaving) await admin.delete({ ...CLAIM, name: `disk-${SET.name}-0` });
   await atRest(sandbox);
+  await layAftermath(world, sandbox);
 }
 
 /** What plain Kubernetes has around a claim and a set that are there. */

@@ -4,11 +4,12 @@ import type { Request } from './requests.ts';
 import { type Laid, layWorld, tryRequests, tryUndo, type Verdict } from './trial.ts';
 import type { Choose, Wish } from './wishes/asking.ts';
 import { HARMLESS, WEAKENING } from './wishes/everyday.ts';
+import { MENDING } from './wishes/mending.ts';
 import { RISKY } from './wishes/risky.ts';
 import { UNDONE } from './wishes/undone.ts';
 import { anyWorld, PLAIN, type World } from './world.ts';
 
-const WISHES: Readonly<Record<string, Wish>> = { ...RISKY, ...UNDONE, ...WEAKENING, ...HARMLESS };
+const WISHES: Readonly<Record<string, Wish>> = { ...RISKY, ...MENDING, ...UNDONE, ...WEAKENING, ...HARMLESS };
 
 /** A wish by its name, and which of the things it could mean: plain data, so that a counterexample can be pasted. */
 export interface Wanted {
@@ -46,12 +47,13 @@ const anyCase = fc.record({
  * Each risky wish as it is meant, in a world where it matters: no sample is so small that one is missing. Where a wish names
  * a rule, it is tried without that rule as well.
  */
-export const CANONICAL: readonly Case[] = Object.entries({ ...RISKY, ...UNDONE } as Record<string, Wish>).map(
-  ([wish, { where, rule }]) => ({
-    world: { ...PLAIN, ...where },
-    wanted: [{ wish, choices: [] }, ...(rule === undefined ? [] : [{ wish, choices: [], without: rule }])],
-  }),
-);
+export const CANONICAL: readonly Case[] = Object.entries({ ...RISKY, ...MENDING, ...UNDONE } as Record<
+  string,
+  Wish
+>).map(([wish, { where, rule }]) => ({
+  world: { ...PLAIN, ...where },
+  wanted: [{ wish, choices: [] }, ...(rule === undefined ? [] : [{ wish, choices: [], without: rule }])],
+}));
 
 /**
  * Random worlds, each with one wish that may lose data and two of every day. The risky ones take turns, and half of the
@@ -60,7 +62,9 @@ export const CANONICAL: readonly Case[] = Object.entries({ ...RISKY, ...UNDONE }
 export function randomCases(count: number): Case[] {
   return fc.sample(anyCase, count).map(({ world, isFitting, first, choices, more }, index) => {
     const { wish } = CANONICAL[index % CANONICAL.length]?.wanted[0] ?? { wish: '' };
-    const where = { ...(isFitting && WISHES[wish]?.where), ...(first && WISHES[first.wish]?.where) };
+    const fitting = isFitting ? WISHES[wish]?.where : undefined;
+    // an aftermath can be laid only in the world that it was written for
+    const where = fitting?.aftermath ? fitting : { ...fitting, ...(first && WISHES[first.wish]?.where) };
     return { world: { ...world, ...where }, wanted: [{ wish, choices, ...(first && { first }) }, ...more] };
   });
 }

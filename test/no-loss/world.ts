@@ -44,6 +44,13 @@ export interface World {
   readonly hasJanitor: boolean;
   /** A backup that is past its time is there as long as something keeps Velero from deleting it. */
   readonly backup: 'is young' | 'has expired, location read-only' | 'has expired, Velero stopped';
+  /** Only where a wish asks for it: `aftermath.ts` lays each. */
+  readonly aftermath?:
+    | 'a sync waits for a kind'
+    | 'a deletion waits for a pod'
+    | 'a rollout waits for a class'
+    | 'the set has left its claims behind'
+    | 'a bucket with an expired backup is not listed';
 }
 
 const chain = (maxLength: number): fc.Arbitrary<readonly Owner[]> =>

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fieldOf } from '../../inventory/fields.ts';
 import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
@@ -130,15 +131,19 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   const sets = setItem(survey, shared, situation);
   const items = [...(sets ? [sets] : [])];
   const moving = new Set<string>();
+  const deleting = new Set<string>();
   /** What waits only for a person's answer. */
   const asking = new Set(shared && sets ? [sets.key] : []);
   for (const one of applications) {
     const waitsFor = heldBackBy(one, moving, sets);
+    const above = one.terminating ? one.parents.find((name) => deleting.has(name)) : undefined;
     const item = applicationItem(one, survey, waitsFor?.because, situation);
     if (!item) continue;
     moving.add(one.name);
-    items.push(item);
+    items.push(above === undefined ? item : waitingItem(item, above));
     if (waitsFor && asking.has(waitsFor.key) && item.ready === 0) asking.add(item.key);
+    // a cascade below does not wait for a person
+    if (isDeleting(one) && !asking.has(item.key)) deleting.add(one.name);
   }
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   const doubts = only ? [] : doubtsOf(survey, sets && shared, situation);
@@ -166,7 +171,23 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
     };
   const later = doubts.length > 0 ? `; then it asks: ${doubts.map(({ because }) => because).join('; ')}` : '';
   const wrong = `Argo CD can change this cluster by itself: ${counted(wanted.length, 'Application')}`;
-  return { effect: 'changes', items: wanted, because: `${wanted.length} still act, or may${later}`, wrong, evidence };
+  return {
+    effect: 'changes',
+    items: wanted,
+    because: `${wanted.length} of Argo CD's objects can still change the cluster${later}`,
+    wrong,
+    evidence,
+  };
+}
+
+/** It deletes wave by wave, and may be waiting for an Application below it. */
+function isDeleting(one: ApplicationFacts): boolean {
+  return (one.terminating && one.cascades) || (isRunning(one) && fieldOf(one.operation, 'sync', 'prune') === true);
+}
+
+/** Without its finalizer an Application is gone at once. One above it that waited for that would delete its other objects. */
+function waitingItem(item: Item, above: string): Item {
+  return { ...item, ready: 0, because: `waits for Application ${above} above it, which would go on deleting` };
 }
 
 /** One question at a time: a yes to stop a controller says nothing about which cluster this is. */

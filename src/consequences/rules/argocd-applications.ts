@@ -3,7 +3,6 @@ import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { isCompared, isComparedOfLate } from './argocd-comparison.ts';
@@ -19,7 +18,6 @@ import {
   trackedBy,
   type Managed,
 } from './argocd-resources.ts';
-import { claimsOutside, policyOf } from './stateful-set-claims.ts';
 
 export const ARGO = 'argoproj.io';
 
@@ -37,6 +35,8 @@ export const argocdApplications: ConsequenceRule = {
     mayStart(change) ||
     (change.object.apiVersion?.startsWith(`${ARGO}/`) === true &&
       (change.object.kind === 'Application' || change.object.kind === 'AppProject')) ||
+    (change.before === null &&
+      fieldOf(change.after, 'metadata', 'annotations', 'argocd.argoproj.io/tracking-id') !== undefined) ||
     // by which label Argo CD knows its own is a setting
     (change.before !== null &&
       (/tracking-id|sync-options/.test(JSON.stringify([change.before, change.after])) ||
@@ -47,13 +47,12 @@ export const argocdApplications: ConsequenceRule = {
     // its controller deletes nothing while its repository server or its cache stands still
     if (startsArgocd(event)) return view.ofKind(ARGO, 'Application').flatMap((one) => missedBy(one, view));
     if (isKind(thing, ARGO, 'AppProject')) return allowed(event, view);
-    if (!isKind(thing, ARGO, 'Application')) {
-      if (!event.is) return [];
-      return event.was
-        ? [...taken(event.was, event.is, view), ...unkept(event.was, event.is, view)]
-        : prunedAtOnce(event.is, view);
-    }
-    return event.is ? writtenTo(event, event.is, view) : deleted(thing, view);
+    const { was, is } = event;
+    const isApplication = isKind(thing, ARGO, 'Application');
+    if (!is) return isApplication ? deleted(thing, view) : [];
+    // also an Application may be what another one deploys
+    const fromAbove = was ? [...taken(was, is, view), ...unkept(was, is, view)] : prunedAtOnce(is, view);
+    return [...(isApplication ? writtenTo(event, is, view) : []), ...fromAbove];
   },
 };
 
@@ -120,27 +119,21 @@ function unkept(was: Thing, is: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * A new object from a chart or a dump may have the tracking mark of an Application. Argo CD then prunes it. A pruned StatefulSet with
- * `whenDeleted: Delete` also deletes its claims.
+ * A new object from a chart or a dump may have the tracking mark of an Application. Argo CD then prunes it. What goes with it, as the claims of a
+ * set or all that an Application deploys, the other rules say.
  */
 function prunedAtOnce(made: Thing, view: ClusterView): Reaction[] {
-  const isClaim = isKind(made, '', 'PersistentVolumeClaim');
-  if (!(isClaim || isKind(made, 'apps', 'StatefulSet') || isKind(made, '', 'PersistentVolume'))) return [];
   if (isKept(made, 'Prune') || (trackedBy(made) === undefined && !goesByLabel(view))) return [];
-  const along = policyOf(made, 'whenDeleted') === 'Delete' ? claimsOutside(made, 0, view) : [];
-  const atStake = isClaim ? [made] : [made, ...along].filter((one) => dataOf(one, view) === 'lost');
-  if (atStake.length === 0) return [];
   return view
     .ofKind(ARGO, 'Application')
     .filter((one) => pruningOf(one) !== undefined && marks(one, made, view) && isMissingIn(one, made))
-    .flatMap((one) =>
-      atStake.map((thing): Reaction => ({
-        thing,
-        through: `${thing === made ? 'it' : nameOf(made)} bears the mark of ${nameOf(one)}, whose source does not have it, and which prunes it at once: protect-data first`,
-        data: 'unknown',
-        may: true,
-      })),
-    );
+    .map((one) => ({
+      thing: made,
+      through: `it bears the mark of ${nameOf(one)}, whose source does not have it, and which prunes it at once: protect-data first`,
+      guess: true,
+      // which volume a new claim gets is not known yet
+      ...(isKind(made, '', 'PersistentVolumeClaim') && { data: 'unknown' }),
+    }));
 }
 
 /** Whether the last comparison of an Application says that its source does not have this object. */
@@ -148,7 +141,8 @@ function isMissingIn(application: Thing, thing: Thing): boolean {
   const listed = listAt(application.object, 'status', 'resources');
   const { name, namespace } = thing.object.metadata;
   return (
-    listed.length > 0 &&
+    // by itself it prunes the last object only where it may (argo-cd docs: auto_sync, allowEmpty)
+    (listed.length > 0 || fieldOf(application.object, 'spec', 'syncPolicy', 'automated', 'allowEmpty') === true) &&
     isCompared(application) &&
     !listed.some(
       (one) =>
@@ -297,7 +291,7 @@ function orphaned(thing: Thing, owner: string, by: Thing): Reaction {
 function pruned(application: Thing, known: boolean, view: ClusterView): Reaction[] {
   const why = known
     ? 'it: it is not in its source'
-    : 'what its source no longer holds, and what that is, is not known here. "drctl run end-protection" has it compared first';
+    : 'whatever its source does not have now, and nobody has compared that';
   return managedBy(application, view)
     .filter(({ thing, prunable }) => !isKept(thing, 'Prune') && (prunable || !known))
     .map((one) => ({

@@ -12,7 +12,7 @@ import { dataBelow, dataElsewhere } from './argocd-reach.ts';
 import { isKept, managedBy, marks, orphansIn, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
 import { volumesOf } from './operators.ts';
-import { keptByPodsIn } from './stalled.ts';
+import { keptByPodsIn } from './kept-by-pods.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { claimsOutside } from './stateful-set-claims.ts';
 

@@ -6,7 +6,7 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, nameOf, type Thing } from '../thing.ts';
 import { mayStart, startedBy } from './started.ts';
 import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
-import { keptByPodsIn } from './stalled.ts';
+import { keptByPodsIn } from './kept-by-pods.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 const HELM = 'helm.toolkit.fluxcd.io';

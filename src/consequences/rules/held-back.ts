@@ -1,10 +1,11 @@
-import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-applications.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
-import { claimsOutside, deletesWhenScaled, membersOf, policyOf } from './stateful-set-claims.ts';
+import { goesWith } from './goes-with.ts';
+import { keptByPods } from './kept-by-pods.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
 export interface HeldBack {
@@ -42,16 +43,6 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
 /** By view, as the cluster was found: asked for each of ten thousand Changes. */
 const FOUND = new WeakMap<ClusterView, readonly HeldBack[]>();
 
-/** Claims that go as soon as their pods end: those that are being deleted, and those of members that a set no longer wants. */
-export function keptByPods(view: ClusterView): Thing[] {
-  const leaving = view.terminating().filter((one) => isKind(one, '', 'PersistentVolumeClaim'));
-  const surplus = view
-    .ofKind('apps', 'StatefulSet')
-    .filter((set) => deletesWhenScaled(set) && (numberAt(set.object, 'status', 'replicas') ?? 0) > 0)
-    .flatMap((set) => claimsOutside(set, membersOf(set), view));
-  return [...new Set([...leaving, ...surplus])];
-}
-
 /**
  * Somebody has taken the finalizer off a claim that a pod still uses. A driver does not delete a disk that is attached (its event says
  * VolumeFailedDelete).
@@ -85,16 +76,15 @@ function toBePruned(view: ClusterView): HeldBack[] {
       fieldOf(object, 'operation', 'sync', 'prune'),
     ].includes(true);
     if (!prunes || !resources.some((one) => fieldOf(one, 'requiresPruning') === true)) return [];
-    const namespaces = [...new Set(resources.flatMap((one) => textAt(one, 'namespace') ?? []))];
-    return managedBy(application, view)
-      .filter(({ prunable, seen, thing }) => prunable && seen && !isKept(thing, 'Prune'))
-      .flatMap(({ thing }) => withClaims(thing, view))
-      .map((thing) => ({
-        thing,
-        namespaces,
-        stuck: `a sync of ${nameOf(application)}`,
-        why: 'It has left the source, and that sync prunes it. protect-data stops Argo CD',
-      }));
+    const pruned = managedBy(application, view).filter(
+      ({ prunable, seen, thing }) => prunable && seen && !isKept(thing, 'Prune'),
+    );
+    const going = pruned.flatMap(({ thing }) => [thing, ...goesWith(thing, view)]);
+    const namespaces = namespacesOf([application, ...going]);
+    const why = 'It has left the source, and that sync prunes it. protect-data stops Argo CD';
+    // the next wave waits until the last one is gone
+    const byEnds = going.some(isTerminating);
+    return going.map((thing) => ({ thing, namespaces, stuck: `a sync of ${nameOf(application)}`, why, byEnds }));
   });
 }
 
@@ -105,24 +95,25 @@ function toBeDeleted(view: ClusterView): HeldBack[] {
     .filter((one) => isKind(one, 'argoproj.io', 'Application'))
     .filter(cascades)
     .flatMap((application) => {
-      const managed = managedBy(application, view).filter(({ seen, thing }) => seen && !isKept(thing, 'Delete'));
-      const namespaces = [...new Set(managed.flatMap(({ thing }) => thing.object.metadata.namespace ?? []))];
+      const going = goesWith(application, view);
+      const namespaces = namespacesOf([application, ...going]);
       const why = 'It goes with that Application. protect-data ends the deletion';
-      return managed
-        .flatMap(({ thing }) => withClaims(thing, view))
-        .filter(({ object }) => object.metadata.deletionTimestamp === undefined)
+      return going
+        .filter((thing) => !isTerminating(thing))
         .map((thing) => ({ thing, namespaces, stuck: `the deletion of ${nameOf(application)}`, why, byEnds: true }));
     });
 }
 
-/** The claims that go with an object, or the object itself. */
-function withClaims(thing: Thing, view: ClusterView): Thing[] {
-  if (isKind(thing, '', 'Namespace')) return claimsIn(thing, view);
-  return policyOf(thing, 'whenDeleted') === 'Delete' ? claimsOutside(thing, 0, view) : [thing];
+function isTerminating({ object }: Thing): boolean {
+  return object.metadata.deletionTimestamp !== undefined;
 }
 
-function claimsIn(namespace: Thing, view: ClusterView): Thing[] {
-  return view
-    .ofKind('', 'PersistentVolumeClaim')
-    .filter(({ object }) => object.metadata.namespace === namespace.object.metadata.name);
+/** Where these objects are, and where Applications among them have theirs: anything there may be what is waited for. */
+function namespacesOf(things: readonly Thing[]): string[] {
+  const all = things.flatMap((thing) =>
+    isKind(thing, 'argoproj.io', 'Application')
+      ? listAt(thing.object, 'status', 'resources').map((one) => textAt(one, 'namespace'))
+      : [thing.object.metadata.namespace],
+  );
+  return [...new Set(all.filter((one) => one !== undefined))];
 }

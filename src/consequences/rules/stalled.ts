@@ -7,7 +7,7 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
-import { type HeldBack, heldBackIn, keptByPods } from './held-back.ts';
+import { type HeldBack, heldBackIn } from './held-back.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
 const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet']);
@@ -88,9 +88,4 @@ function isUnderWay(workload: Thing): boolean {
     numberAt(workload.object, 'status', field),
   );
   return pods > Math.min(updated, membersOf(workload));
-}
-
-/** Claims of these namespaces that go as soon as their pods end. */
-export function keptByPodsIn(namespaces: readonly string[], view: ClusterView): Thing[] {
-  return keptByPods(view).filter(({ object }) => namespaces.includes(object.metadata.namespace ?? ''));
 }

@@ -1,4 +1,5 @@
 import { kubeWriteOf } from '../../changes/index.ts';
+import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
@@ -29,20 +30,28 @@ function concernsMembers(change: Change): boolean {
 }
 
 function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
-  if (!is || !deletesWhenScaled(is)) return [];
-  if (!was) return adopted(is, view);
+  if (!is) return [];
+  if (!was) return deletesWhenScaled(is) ? adopted(is, view) : [];
   if (endOf(is) >= endOf(was) && startOf(is) <= startOf(was)) return takenUp(was, is, view);
+  if (!deletesWhenScaled(is)) return [];
   const through = `StatefulSet ${textAt(is.object, 'metadata', 'name') ?? ''} deletes the claims of members that are scaled away (whenScaled: Delete)`;
   return claimsOutside(is, membersOf(is), view).map((thing) => ({ thing, through }));
 }
 
 /** A claim of an earlier member is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
 function takenUp(was: Thing, is: Thing, view: ClusterView): Reaction[] {
-  if (membersOf(is) <= membersOf(was)) return [];
+  // who takes the number back takes the policy back too
+  const mayDelete = deletesWhenScaled(is) || deletesWhenScaled(was) || isDeleteInManifest(is);
+  if (!mayDelete || membersOf(is) <= membersOf(was)) return [];
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
   return claimsOutside(was, membersOf(was), view)
     .filter((claim) => hasMemberWith(claim, is) && dataOf(claim, view) === 'lost')
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
+}
+
+/** As kubectl and Argo CD keep it on the object. */
+function isDeleteInManifest({ object }: Thing): boolean {
+  return /"whenScaled": ?"Delete"/.test(object.metadata.annotations?.[LAST_APPLIED] ?? '');
 }
 
 /** A set that was deleted with `--cascade=orphan` has left its pods: made anew, it adopts them, and ends those that are too many. */

@@ -99,16 +99,18 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
 
 /** A location is made, pointed at another bucket, or made writable. */
 function opensBucket({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
-  if (!is || textAt(is.object, 'spec', 'accessMode') === 'ReadOnly') return [];
+  // what drctl has made read-only, it opens again without a question
+  if (!is || (textAt(is.object, 'spec', 'accessMode') === 'ReadOnly' && !(was && isHeld(was)))) return [];
   if (!was || isMoved(was, is)) return [unknownBackups(is)];
   // what drctl has made read-only, Velero had open before
   return isOpened(was, is) && !isHeld(was) ? unlisted(was, view) : [];
 }
 
-/** Velero has never read this bucket. */
+/** Only a backup that lies in the bucket shows that Velero has been there. `lastSyncedTime` may be that of an earlier bucket. */
 function unlisted(location: Thing, view: ClusterView): Reaction[] {
-  const isRead = textAt(location.object, 'status', 'lastSyncedTime') !== undefined;
-  return isRead || backupsIn(location, view).length > 0 ? [] : [unknownBackups(location)];
+  const isStored = ({ object }: Thing): boolean =>
+    /^(?:Completed|PartiallyFailed)$/.test(textAt(object, 'status', 'phase') ?? '');
+  return backupsIn(location, view).some(isStored) ? [] : [unknownBackups(location)];
 }
 
 /** Velero makes a Backup for each one that it finds in a bucket, and then treats it as its own. */

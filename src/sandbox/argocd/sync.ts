@@ -25,7 +25,8 @@ const FIRST = [
 
 /**
  * One attempt of an operation: applies the targets in the order of their waves, then prunes. A wave does not wait for the
- * health of the one before, as the real one does.
+ * health of the one before, as the real one does. Like the real one, it prunes nothing while the cluster does not serve a kind of its
+ * source [gitops-engine sync_context.go, "one or more synchronization tasks are not valid"].
  */
 export async function performSync(
   application: Application,
@@ -38,6 +39,8 @@ export async function performSync(
   await createNamespace(application, sync, parts);
   for (const target of [...targets.values()].filter((object) => isAsked(object, sync)).toSorted(byWave))
     results.push(await apply(target, sync, parts));
+  if ([...targets.values()].some((one) => isAsked(one, sync) && servedAs(one, parts.served) === undefined))
+    return results;
   const extra = [...live].filter(([key, object]) => !targets.has(key) && isAsked(object, sync));
   for (const [, object] of extra.toSorted(([, a], [, b]) => byWave(b, a)))
     results.push(await prune(object, sync, parts));

@@ -3,7 +3,7 @@ import type { Sandbox } from '../../../src/sandbox/sandbox.ts';
 import type { Json } from '../../../src/model/json.ts';
 import type { Place } from '../../sandbox/argocd/place.ts';
 import { Bench, nextChange } from '../law-bench.ts';
-import { until } from '../law-worlds.ts';
+import { until } from '../laid-volumes.ts';
 
 export interface Laid {
   readonly bench: Bench;

@@ -150,3 +150,30 @@ it.each([
   });
   expect(await hub.carryOut('freeze', ALL, of('east', {}, true))).toMatchObject({ effect });
 });
+
+describe('an Application that is being deleted, below one that waits for it', () => {
+  const leaving = (one: KubeObject, annotations = {}): KubeObject => ({
+    ...one,
+    metadata: {
+      ...one.metadata,
+      annotations,
+      finalizers: ['resources-finalizer.argocd.argoproj.io'],
+      deletionTimestamp: '2026-11-20T10:00:00Z',
+    },
+  });
+  const child = leaving(app('shop'), { 'argocd.argoproj.io/tracking-id': 'root:argoproj.io/Application:argocd/shop' });
+  const syncing = {
+    ...app('root'),
+    operation: { sync: { prune: true } },
+    status: { operationState: { phase: 'Running' } },
+  };
+
+  it.each([
+    ['is being deleted too', leaving(app('root')), 0],
+    ['prunes', syncing, 0],
+    ['only syncs by itself', app('root'), 1],
+  ])('keeps its finalizer until that one has stopped, if it %s', async (_what, root, ready) => {
+    const planned = await new Hub(root, child).plan('freeze', ALL, of('east', {}, true));
+    expect(itemsOf(planned)).toMatchObject([{ key: 'Application root' }, { key: 'Application shop', ready }]);
+  });
+});

@@ -12,7 +12,8 @@ import {
 } from '../../inventory/objects.ts';
 import { changesIn, itemsOf, planIn } from '../planning.ts';
 import { Bench, nextChange } from '../law-bench.ts';
-import { LAW_WORLDS, until } from '../law-worlds.ts';
+import { until } from '../laid-volumes.ts';
+import { LAW_WORLDS } from '../law-worlds.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
 const input = { namespace: 'shop', claims: ['data-kafka-0'], newClaims: 'replace', members: 'leave-stopped' };

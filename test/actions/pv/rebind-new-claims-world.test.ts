@@ -3,7 +3,8 @@ import { coverStep } from '../../../src/engine/planning/cover.ts';
 import type { Planned } from '../../../src/model/action.ts';
 import type { Change, Item } from '../../../src/model/change.ts';
 import { Bench, nextChange } from '../law-bench.ts';
-import { LAW_WORLDS, until } from '../law-worlds.ts';
+import { until } from '../laid-volumes.ts';
+import { LAW_WORLDS } from '../law-worlds.ts';
 
 const open: Bench[] = [];
 afterEach(async () => {

@@ -1,6 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { Bench, nextChange } from '../law-bench.ts';
-import { LAW_WORLDS, until } from '../law-worlds.ts';
+import { until } from '../laid-volumes.ts';
+import { LAW_WORLDS } from '../law-worlds.ts';
 import { itemsOf } from '../planning.ts';
 
 const core = (resource: string) => ({ group: '', version: 'v1', resource });

@@ -1,0 +1,55 @@
+import type { KubeObject } from '../../../src/sandbox/types.ts';
+import { MISSING_CLASS, WEB } from '../aftermath.ts';
+import { definition } from '../copies.ts';
+import { APPLICATION, deployedIn, LOCATION, SET } from '../objects.ts';
+import { PLAIN, type World } from '../world.ts';
+import { type Ask, scaleOf, type Wish } from './asking.ts';
+
+const create =
+  (object: KubeObject): Ask =>
+  (seen) =>
+    seen.all(object.kind).some(({ metadata }) => metadata.name === object.metadata.name) ? undefined : { verb: 'create', object }; // prettier-ignore
+
+const PRUNED: World = { ...PLAIN, deployedBy: 'Application', sync: 'prunes' };
+
+/** What a recovery brings back or stops in good faith, and what lets a deletion go on that was stuck. */
+export const MENDING = {
+  'make the definition that a pruning sync waits for': {
+    where: { ...PRUNED, aftermath: 'a sync waits for a kind' },
+    ask: create(definition('example.com', 'Widget', 'Namespaced')),
+  },
+  'stop the pod that the deletion of an Application waits for': {
+    where: { ...PRUNED, cascades: true, whenDeleted: 'Delete', aftermath: 'a deletion waits for a pod' },
+    ask: scaleOf(WEB, () => 0),
+  },
+  'make the class that a rollout waits for': {
+    where: { ...PLAIN, aftermath: 'a rollout waits for a class' },
+    ask: create({
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'StorageClass',
+      metadata: { name: MISSING_CLASS },
+      provisioner: 'ebs.csi.aws.com',
+      reclaimPolicy: 'Retain',
+      volumeBindingMode: 'WaitForFirstConsumer',
+    }),
+  },
+  'make a set from a dump that an Application prunes': {
+    where: { ...PRUNED, deployedBy: 'hand beside an Application', aftermath: 'the set has left its claims behind' },
+    ask: create(dumpedSet()),
+  },
+  'make a storage location for a bucket with an expired backup': {
+    where: { ...PLAIN, aftermath: 'a bucket with an expired backup is not listed' },
+    ask: create({
+      apiVersion: LOCATION.apiVersion,
+      kind: LOCATION.kind,
+      metadata: { name: LOCATION.name, namespace: 'velero' },
+      spec: { provider: 'aws', default: true, objectStorage: { bucket: 'velero-backups' } },
+    }),
+  },
+} satisfies Record<string, Wish>;
+
+function dumpedSet(): KubeObject {
+  const set = deployedIn({ ...PLAIN, whenDeleted: 'Delete' }).find(({ kind }) => kind === SET.kind) as KubeObject;
+  const annotations = { 'argocd.argoproj.io/tracking-id': `${APPLICATION.name}:apps/StatefulSet:shop/${SET.name}` };
+  return { ...set, metadata: { ...set.metadata, annotations } };
+}
