@@ -131,6 +131,7 @@ const DEPLOYED = [
   ['', 'PersistentVolumeClaim'],
   ['apps', 'StatefulSet'],
   ['', 'Namespace'],
+  ['apiextensions.k8s.io', 'CustomResourceDefinition'],
 ] as const;
 
 /** All that claims belong to, up to the first owner: an operator's database, for example. */

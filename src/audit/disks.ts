@@ -1,6 +1,6 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { FOLDERS, type Thing } from '../consequences/thing.ts';
-import { fieldOf, textAt } from '../inventory/fields.ts';
+import { fieldOf, listAt, textAt, textsAt } from '../inventory/fields.ts';
 
 export const claimKey = (namespace: string, name: string): string => `${namespace}/${name}`;
 
@@ -79,6 +79,7 @@ export function keepsItsFolder(claim: Thing, view: ClusterView): boolean {
   const volume = volumeOf(claim, view)?.object;
   if (/^(?:nfs|smb)\.csi\.k8s\.io$/.test(textAt(volume, 'spec', 'csi', 'driver') ?? ''))
     return /#(?:retain|archive)$/i.test(textAt(volume, 'spec', 'csi', 'volumeHandle') ?? '');
+  if (textAt(volume, 'spec', 'csi', 'driver') === 'efs.csi.aws.com') return efsKeepsFiles(view);
   if (fieldOf(volume, 'spec', 'nfs') === undefined) return false;
   const kind = view
     .ofKind('storage.k8s.io', 'StorageClass')
@@ -86,4 +87,15 @@ export function keepsItsFolder(claim: Thing, view: ClusterView): boolean {
   const [onDelete, archives] = ['onDelete', 'archiveOnDelete'].map((name) => textAt(kind, 'parameters', name));
   if (onDelete === 'retain' || onDelete === 'delete') return onDelete === 'retain';
   return archives === undefined ? /nfs-subdir/.test(textAt(kind, 'provisioner') ?? '') : archives === 'true';
+}
+
+/** The driver deletes only the access point, unless its controller is started with this flag (aws-efs-csi-driver#411). Not seen: it may delete. */
+function efsKeepsFiles(view: ClusterView): boolean {
+  const plugins = view
+    .ofKind('apps', 'Deployment')
+    .flatMap(({ object }) => listAt(object, 'spec', 'template', 'spec', 'containers'))
+    .filter((one) => textAt(one, 'image')?.includes('aws-efs-csi-driver'));
+  const deletes = (one: unknown): boolean =>
+    textsAt(one, 'args').some((word) => /^--?delete-access-point-root-dir(?!=false$)/.test(word));
+  return plugins.length > 0 && !plugins.some(deletes);
 }

@@ -147,11 +147,11 @@ function hiddenOwnersIn(view: ClusterView): string[] {
         owns.object.kind === 'Namespace' ||
         owns.object.metadata.labels?.[GUARDED] === 'true',
     )
-    .map(({ name }) => name);
-  return [...new Set(names)].map(
-    (name) =>
-      `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${name}`,
-  );
+    .map(({ name, owns: { object } }) => `${name} (in ${object.metadata.namespace ?? object.metadata.name})`);
+  if (names.length === 0) return [];
+  return [
+    `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${[...new Set(names)].toSorted().join(', ')}`,
+  ];
 }
 
 async function all({ versions, kind, isWanted }: AuditRead, kube: KubeReader): Promise<readonly KubeObject[]> {

@@ -133,7 +133,8 @@ function whyNot(claim: Thing, { backups, view, snapshots }: Seen): string {
   if (madeAt(claim, view) > newest.at) return `${its} is older than claim ${name} or its disk.`;
   if (isLeftOut(newest.object, claim, view))
     return `${its} leaves claim ${name} out by its selector, its kinds or the label velero.io/exclude-from-backup. drctl judges this by the labels of today.`;
-  if (!canBeCopied(claim, view)) return `${its} cannot have ${name}: its driver makes no snapshots.`;
+  if (!canBeCopied(claim, view))
+    return `${its} has no copy of the files of claim ${name}, and its volume can have no snapshot.`;
   if (staysOnDisk(newest, claim, view))
     return `${its} has only a snapshot of ${name} inside the storage of that disk. It may go with the disk.`;
   if (isGone(newest, claim, snapshots)) return `${its} has no copy of claim ${name}: EC2 does not have that snapshot.`;

@@ -40,7 +40,13 @@ export function postponedIn(view: ClusterView): Postponed[] {
       const now = new Set(goneWith(cause, view, guarded));
       const takes = goneWith(cause, view, CONSEQUENCE_RULES).filter((one) => !now.has(one));
       const isDeployer = DEPLOYERS.has(`${groupOf(cause.object.apiVersion)}/${cause.object.kind}`);
-      const owned = takes.filter(({ object }) => object.metadata.ownerReferences !== undefined);
+      // what refuses may be a namespace on the way, and not the claim itself
+      const owned = allGoneWith(cause, view, CONSEQUENCE_RULES).filter(
+        (one) =>
+          (isGuarded(one) || takes.includes(one)) &&
+          one.object.metadata.ownerReferences !== undefined &&
+          !isLeaving(one),
+      );
       return { by: `${nameOf(cause)} is being deleted`, check: showOf(cause), fix: isDeployer ? [letGo(cause)] : owned.map(loosen), takes }; // prettier-ignore
     });
   const refused = [...prunesIn(view), ...failedPrunesIn(view), ...ownerlessIn(view)]
@@ -119,10 +125,14 @@ function ownerlessIn(view: ClusterView): Wanted[] {
 }
 
 function goneWith(cause: Thing, view: ClusterView, rules: readonly ConsequenceRule[]): Thing[] {
+  return allGoneWith(cause, view, rules).filter((one) => counts(one, view));
+}
+
+function allGoneWith(cause: Thing, view: ClusterView, rules: readonly ConsequenceRule[]): Thing[] {
   return whatIf({ was: cause }, view, rules)
     .filter(({ effect, data }) => effect === 'deletes' && data !== 'unknown')
     .flatMap(({ object }) => view.withUid(object.uid ?? '') ?? [])
-    .filter((one) => one.object !== cause.object && counts(one, view));
+    .filter((one) => one.object !== cause.object);
 }
 
 /** A claim without a disk, or one made for one pod, is no loss. */

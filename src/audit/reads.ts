@@ -96,6 +96,12 @@ export const READS: readonly AuditRead[] = [
   { versions: ['apps.projectsveltos.io/v1alpha1'], kind: 'Cleaner', tells: JANITOR, isExtra: true },
   { versions: ['kyverno.io/v2', 'kyverno.io/v2beta1'], kind: 'CleanupPolicy', tells: JANITOR, isExtra: true },
   { versions: ['kyverno.io/v2', 'kyverno.io/v2beta1'], kind: 'ClusterCleanupPolicy', tells: JANITOR, isExtra: true },
+  ...['DeletingPolicy', 'NamespacedDeletingPolicy'].map((kind) => ({
+    versions: ['policies.kyverno.io/v1', 'policies.kyverno.io/v1beta1', 'policies.kyverno.io/v1alpha1'],
+    kind,
+    tells: JANITOR,
+    isExtra: true as const,
+  })),
   {
     versions: ['v1'],
     kind: 'Secret',

@@ -77,6 +77,7 @@ const TABLE: Readonly<Record<string, string>> = {
   'gateway.networking.k8s.io': '*GatewayClass:gatewayclasses HTTPRoute:httproutes',
   'kyverno.io':
     '*ClusterPolicy:clusterpolicies *ClusterCleanupPolicy:clustercleanuppolicies CleanupPolicy:cleanuppolicies',
+  'policies.kyverno.io': '*DeletingPolicy:deletingpolicies NamespacedDeletingPolicy:namespaceddeletingpolicies',
   'apps.projectsveltos.io': '*Cleaner:cleaners',
   'monitoring.coreos.com': 'ServiceMonitor:servicemonitors PodMonitor:podmonitors PrometheusRule:prometheusrules',
   'notification.toolkit.fluxcd.io': 'Provider:providers Alert:alerts Receiver:receivers',

@@ -40,3 +40,18 @@ it.each([
 ])('a folder of csi-driver-nfs whose handle ends in "%s" is lost with its namespace: %s', async (end, lost) => {
   expect(await isLost({ csi: { driver: 'nfs.csi.k8s.io', volumeHandle: `files#share#pv-data##${end}` } })).toBe(lost);
 });
+
+it.each([
+  [undefined, true],
+  [['--delete-access-point-root-dir=true'], true],
+  [['--delete-access-point-root-dir=false'], false],
+  [[], false],
+])('files on EFS, with a controller that has the arguments %j, are lost: %s', async (args, lost) => {
+  const containers = [{ image: 'registry.example.com/aws-efs-csi-driver:v2.1.0', args: args ?? [] }];
+  const controller = make('apps/v1 Deployment kube-system/efs-csi-controller', {
+    spec: { template: { spec: { containers } } },
+  });
+  expect(
+    await isLost({ csi: { driver: 'efs.csi.aws.com', volumeHandle: 'fs-1::fsap-1' } }, ...(args ? [controller] : [])),
+  ).toBe(lost);
+});

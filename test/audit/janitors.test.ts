@@ -79,3 +79,18 @@ it.each([
 ])('the image %s with nothing but the arguments %j', async (image, args, count) => {
   expect(await idsFor('batch/v1 CronJob tools/clean', { image, args })).toHaveLength(count);
 });
+
+it.each<readonly [ReturnType<typeof make>, number]>([
+  [make('v1 Namespace preview', { labels: { 'cleanup.kyverno.io/ttl': '2h' } }), 1],
+  ...['persistentvolumeclaims', 'pods'].map(
+    (resource, at) =>
+      [
+        make('policies.kyverno.io/v1 DeletingPolicy old', {
+          spec: { matchConstraints: { resourceRules: [{ resources: [resource] }] } },
+        }),
+        1 - at,
+      ] as const,
+  ),
+])('Kyverno deletes by a label, or by a policy that names data: %#', async (object, count) => {
+  expect((await audit(stillWorld({ objects: [object] }))).weaknesses).toHaveLength(count);
+});

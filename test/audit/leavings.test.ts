@@ -133,7 +133,7 @@ describe('a claim whose owner is gone', () => {
     const blind = { ...world, kube: () => ({ ...kube, get }) };
     expect(await isFound(blind)).toBe(false);
     expect((await audit(blind)).extra).toEqual([
-      'whether owners of claims and namespaces are still there, and who could delete them: you may not read Cluster pg',
+      'whether owners of claims and namespaces are still there, and who could delete them: you may not read Cluster pg (in shop)',
     ]);
     const tenant = make('v1 Node tenant');
     const owned = stillWorld({ objects: [make('v1 Namespace shop', { owners: [tenant] })] });

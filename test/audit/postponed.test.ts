@@ -130,3 +130,14 @@ describe('what goes on the day on which the guard is removed', () => {
     expect(await postponedIn(application('shop', { ...DATA, requiresPruning: true }), ...spared)).toEqual([]);
   });
 });
+
+it('a guarded namespace whose owner is deleted in the foreground: its owner is to be taken out', async () => {
+  const tenant = make('capsule.clastix.io/v1beta2 Tenant coal', { finalizers: ['foregroundDeletion'] });
+  const owned = make('v1 Namespace shop', { labels: GUARD, owners: [tenant] });
+  const { weaknesses } = await audit(
+    stillWorld({ objects: [leaving(tenant), owned, ...POLICY, ...claimed('data', 'Retain', { labels: GUARD })] }),
+  );
+  expect(weaknesses.find(({ id }) => id === 'postponed shop')?.fix).toEqual([
+    expect.stringContaining('kubectl patch namespace shop --type=json'),
+  ]);
+});

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { applicationOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
@@ -25,6 +26,8 @@ interface Seen {
   readonly marked: readonly KubeObject[];
   /** Applications that an ApplicationSet writes: it would take the label away at once. */
   readonly written: readonly KubeObject[];
+  /** Applications for a namespace of this name, of which nothing tells that it is on this cluster. */
+  readonly unplaced: readonly KubeObject[];
   readonly only?: readonly string[];
   readonly now: number;
 }
@@ -57,7 +60,9 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
       applicationsOf(namespace, kube),
       policyIn(kube),
     ]);
-    const [home, all, sets, applications, policy] = found;
+    const [home, all, sets, named, policy] = found;
+    const marks = new Set([...(home ? [home] : []), ...all, ...sets].flatMap(deployersOf));
+    const applications = named.filter((one) => isInCluster(one) || namesOf(one).some((name) => marks.has(name)));
     // a claim that lives with its pod must be able to go with it
     const claims = all.filter(({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'));
     // an operator deletes its own sets, and makes them anew, when they cannot be changed otherwise
@@ -68,6 +73,7 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
     return {
       marked: [...(home ? [home] : []), ...claims, ...free, ...own, ...(await homesOf(applications, namespace, kube))],
       written,
+      unplaced: named.filter((one) => !applications.includes(one)),
       now: targetTime(world),
       ...(policy && { policy }),
       ...(only && { only }),
@@ -78,17 +84,34 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
 
 const IN_CLUSTER = ['https://kubernetes.default.svc', 'in-cluster'];
 
+function isInCluster(application: KubeObject): boolean {
+  const destination = fieldOf(application, 'spec', 'destination');
+  return IN_CLUSTER.includes(textAt(destination, 'server') ?? textAt(destination, 'name') ?? '');
+}
+
+/** Argo CD may know its own cluster by any name. Then only the marks on what it has deployed tell. */
+function deployersOf(object: KubeObject): string[] {
+  return [applicationOf(object), object.metadata.labels?.['argocd.argoproj.io/instance']].filter(
+    (one) => one !== undefined,
+  );
+}
+
+/** As its marks call it, inside the namespace of Argo CD and outside. */
+function namesOf({ metadata: { name, namespace = '' } }: KubeObject): string[] {
+  return [name, `${namespace}_${name}`];
+}
+
+/** Those for a namespace of this name, on whatever cluster. */
 async function applicationsOf(namespace: string, kube: KubeReader): Promise<readonly KubeObject[]> {
   const api = 'argoproj.io/v1alpha1';
   if ((await kube.resource(api, 'Application')) === undefined) return [];
   return (await kube.list(api, 'Application')).filter((one) => {
     const destination = fieldOf(one, 'spec', 'destination');
-    const isHere = IN_CLUSTER.includes(textAt(destination, 'server') ?? textAt(destination, 'name') ?? '');
     // the destination is only the namespace of what names none
     const written = listAt(one, 'status', 'resources').map((object) =>
       textAt(object, textAt(object, 'kind') === 'Namespace' ? 'name' : 'namespace'),
     );
-    return isHere && [textAt(destination, 'namespace'), ...written].includes(namespace);
+    return [textAt(destination, 'namespace'), ...written].includes(namespace);
   });
 }
 
@@ -115,7 +138,11 @@ async function policyIn(kube: KubeReader): Promise<Seen['policy']> {
 /** An API server learns of a new policy by watching, and refuses nothing until then: some tenths of a second were seen. */
 const LEARNT_MS = 5_000;
 
-function plan({ namespace }: Input, { policy, marked, written, only, now }: Seen, situation: Situation): Planned {
+function plan(
+  { namespace }: Input,
+  { policy, marked, written, unplaced, only, now }: Seen,
+  situation: Situation,
+): Planned {
   if (!policy)
     return {
       effect: 'blocked',
@@ -166,7 +193,11 @@ function plan({ namespace }: Input, { policy, marked, written, only, now }: Seen
   return {
     effect: 'satisfied',
     because: `Kubernetes refuses to delete ${marked.length} objects of ${namespace}. To allow it for the namespace, with all that is in it: kubectl label namespace ${namespace} ${GUARDED}-`,
-    mind: [...(written.length > 0 ? [notGuarded(written)] : []), REMOVAL].join('. '),
+    mind: [
+      ...(written.length > 0 ? [notGuarded(written)] : []),
+      ...(unplaced.length > 0 ? [notPlaced(unplaced)] : []),
+      REMOVAL,
+    ].join('. '),
   };
 }
 
@@ -187,6 +218,14 @@ const REMOVAL = `To remove the guard, first mend what "drctl audit" calls postpo
 function notGuarded(written: readonly KubeObject[]): string {
   const names = written.map(({ metadata }) => metadata.name).join(', ');
   return `Kubernetes does not refuse to delete ${counted(written.length, 'Application')} that an ApplicationSet writes: ${names}. Put the label ${GUARDED}: "true" into its template`;
+}
+
+function notPlaced(unplaced: readonly KubeObject[]): string {
+  const names = unplaced
+    .slice(0, 3)
+    .map(({ metadata }) => metadata.name)
+    .join(', ');
+  return `Not guarded: ${counted(unplaced.length, 'Application')} for a namespace of this name on a cluster that Argo CD calls otherwise (${names}${unplaced.length > 3 ? ' and others' : ''}). If that is this cluster, give each the label ${GUARDED}=true`;
 }
 
 const RETENTION = 'persistentVolumeClaimRetentionPolicy';

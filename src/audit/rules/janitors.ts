@@ -7,6 +7,8 @@ import type { AuditRule } from '../rule.ts';
 const DATA = new Set(['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'VolumeSnapshot', '*']);
 /** Written on an object by people, read by kube-janitor (codeberg.org/hjacobs/kube-janitor, README). */
 const EXPIRES = ['janitor/ttl', 'janitor/expires'];
+/** A label that Kyverno reads without any policy (kyverno.io/docs, "Cleanup Label"). */
+const TTL = 'cleanup.kyverno.io/ttl';
 
 /**
  * Programs that delete by age or because nobody uses something. What a recovery leaves for a while, claims without pods and volumes
@@ -19,6 +21,7 @@ export const janitors: AuditRule = {
     const cleaners = [
       ...view.ofKind('apps.projectsveltos.io', 'Cleaner').filter(cleans),
       ...['CleanupPolicy', 'ClusterCleanupPolicy'].flatMap((kind) => view.ofKind('kyverno.io', kind)).filter(matches),
+      ...DELETING.flatMap((kind) => view.ofKind('policies.kyverno.io', kind)).filter(constrainsData),
     ];
     const programs = [
       ['apps', 'Deployment'],
@@ -31,6 +34,11 @@ export const janitors: AuditRule = {
       .flatMap(([group, kind]) => view.ofKind(group, kind))
       .filter(({ object }) => isCleaner(object));
     const marked = view.all().filter((one) => DATA.has(one.object.kind) && expiryOf(one) !== undefined);
+    const labelled = view
+      .all()
+      .filter(
+        (one) => DATA.has(one.object.kind) && one.object.metadata.labels?.[TTL] !== undefined && !marked.includes(one),
+      );
     return [
       ...[...cleaners, ...running].map((one) =>
         weaknessOf(
@@ -43,6 +51,13 @@ export const janitors: AuditRule = {
         weaknessOf(one, `${nameOf(one)} is deleted by kube-janitor: ${expiryOf(one) ?? ''}.`, [
           `kubectl annotate ${one.object.kind.toLowerCase()} ${placeOf(one)} ${EXPIRES.map((key) => `${key}-`).join(' ')}`,
         ]),
+      ),
+      ...labelled.map((one) =>
+        weaknessOf(
+          one,
+          `${nameOf(one)} is deleted by Kyverno, if that runs here and may: ${TTL} is ${one.object.metadata.labels?.[TTL] ?? ''}.`,
+          [`kubectl label ${one.object.kind.toLowerCase()} ${placeOf(one)} ${TTL}-`],
+        ),
       ),
     ];
   },
@@ -150,4 +165,13 @@ function matches({ object }: Thing): boolean {
   return rules
     .flatMap((rule) => textsAt(rule, 'resources', 'kinds'))
     .some((kind) => DATA.has(kind.split('/').at(-1) ?? ''));
+}
+
+const DELETING = ['DeletingPolicy', 'NamespacedDeletingPolicy'];
+
+/** These name resources, as an admission policy does. */
+function constrainsData({ object }: Thing): boolean {
+  return listAt(object, 'spec', 'matchConstraints', 'resourceRules')
+    .flatMap((rule) => textsAt(rule, 'resources'))
+    .some((resource) => HOLDS_DATA.test(resource) || ['*', 'volumesnapshots'].includes(resource));
 }

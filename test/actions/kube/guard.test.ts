@@ -85,3 +85,16 @@ it('does not say that it keeps a claim which is being deleted already', async ()
   const objects = [make('v1 Namespace shop', { labels }), ...POLICY, leaving];
   expect(blockedBecause(await planIn(kubeGuard, input, { objects }))).toContain('PersistentVolumeClaim data');
 });
+
+it('knows an Application that calls this cluster by a name from its mark, and names one that has left none', async () => {
+  const named = (name: string) =>
+    make(`argoproj.io/v1alpha1 Application argocd/${name}`, { spec: { destination: { name, namespace: 'shop' } } });
+  const annotations = { 'argocd.argoproj.io/tracking-id': 'eu:/PersistentVolumeClaim:shop/data' };
+  const objects = [...places, ...claimed('data', 'Delete', { annotations }), named('eu'), named('us')];
+  const keys = itemsOf(await planIn(kubeGuard, input, { objects })).map(({ key }) => key);
+  expect(keys.filter((key) => key.startsWith('Application'))).toEqual(['Application eu']);
+  const guarded = [make('v1 Namespace shop', { labels: { 'drctl/guarded': 'true' } }), ...POLICY, named('us')];
+  expect(await planIn(kubeGuard, input, { objects: guarded })).toMatchObject({
+    mind: expect.stringMatching(/^Not guarded: 1 Application .*\(us\)/),
+  });
+});

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { audit } from '../../src/audit/index.ts';
+import { claimed, make } from '../consequences/objects.ts';
+import { stillWorld } from '../inventory/still-world.ts';
+
+it('a Helm release that has the definition of a database takes its claims along', async () => {
+  const definition = make('apiextensions.k8s.io/v1 CustomResourceDefinition clusters.postgresql.cnpg.io', {
+    labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+    annotations: { 'meta.helm.sh/release-name': 'operator', 'meta.helm.sh/release-namespace': 'tools' },
+    spec: { group: 'postgresql.cnpg.io', names: { kind: 'Cluster', plural: 'clusters' } },
+  });
+  const database = make('postgresql.cnpg.io/v1 Cluster shop/db');
+  const objects = [
+    make('v1 Namespace shop'),
+    definition,
+    database,
+    ...claimed('db-1', 'Delete', { owners: [database] }),
+  ];
+  const { weaknesses } = await audit(stillWorld({ objects }));
+  expect(weaknesses).toMatchObject([{ id: 'deletion shop', by: [expect.stringMatching(/operator.*1 disk/)] }]);
+});
