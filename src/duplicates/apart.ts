@@ -63,8 +63,7 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
     const away = loose.find(isPutAway);
     if (away && applied.length < 2) return `${dirname(away.file)} may hold what is not applied`;
     const unnamed = loose.find(({ owner }) => owner?.isLeftOut);
-    if (unnamed)
-      return `No kustomization takes up ${folderOf(unnamed)}, though others beside it are. It may be in no cluster`;
+    if (unnamed) return leftOutText(unnamed);
     const bases = new Set(
       loose.map((one) => (one.owner?.tool === 'kustomize' && BASE.test(folderOf(one)) ? folderOf(one) : '')),
     );
@@ -94,8 +93,19 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
   };
   return (collision) =>
     whyItself(collision) ??
+    leftOutAbove(collision.manifests.map((one) => firstOwnerOf(one, ownerOf))) ??
     whyOwners(collision, stepsAbove(collision.manifests, ownerOf), alikeByName) ??
     oneForEachCluster(collision.manifests.map((one) => firstOwnerOf(one, ownerOf)));
+}
+
+function leftOutText(one: Manifest): string {
+  return `No kustomization takes up ${folderOf(one)}, though others beside it are. It may be in no cluster`;
+}
+
+/** `firsts` are where the way of each manifest begins. Two that are in use still meet. */
+function leftOutAbove(firsts: readonly Manifest[]): string | undefined {
+  const off = firsts.filter(({ deploys, owner }) => deploys && owner?.isLeftOut);
+  return off[0] && firsts.length - off.length < 2 && new Set(firsts).size > 1 ? leftOutText(off[0]) : undefined;
 }
 
 /** What an owner makes is in a cluster only if the owner is. `steps` lead from the direct owners up to the first ones. */

@@ -60,6 +60,8 @@ interface Judging {
   /** Copies count as duplicates. */
   readonly strict: boolean;
   readonly whyApart: (collision: Collision) => string | undefined;
+  /** What a person may know of its owners, and how to say it. */
+  readonly hintOf: (collision: Collision) => readonly string[];
   /** Which lists bring one manifest to its owner more than once. */
   readonly whyTwice: (one: Manifest) => string | undefined;
 }
@@ -100,6 +102,7 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
       ...(same || !collision.manifests.some((one) => one.edits) ? [] : [read.includes(undefined) ? UNKNOWN : BUILT]),
       ...(apart === undefined ? [] : [apart]),
       ...twiceIn(collision, judging),
+      ...(apart === undefined ? judging.hintOf(collision) : []),
     ],
     consequence: consequenceOf(collision, nature, targets, loss.text),
   };

@@ -60,6 +60,8 @@ export interface Kustomization {
   readonly missing: readonly string[];
   /** What it takes from elsewhere, or makes by other tools. */
   readonly notSeen: readonly string[];
+  /** The same that makes objects, each by a name that stays when its version changes. */
+  readonly fetches: readonly string[];
 }
 
 type Generated = Pick<
@@ -116,6 +118,7 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
     generated,
     missing: [],
     makes: GENERATORS.reduce((sum, field) => sum + listOf(value[field]).length, 0),
+    fetches: [...[...remote, ...remoteComponents].map(withoutVersion), ...chartsOf(value)],
     notSeen: [
       ...[...remote, ...remoteComponents, ...remotePatches].map((url) => `${url} is not in the input`),
       ...OTHER_TOOLS.filter((field) => listOf(value[field]).length > 0).map(
@@ -137,6 +140,19 @@ function renamedBy(value: JsonObject): Renamed[] {
     const [kind, name] = [textOf(select['kind']), textOf(select['name'])];
     return isNamed ? [{ ...(kind !== undefined && { kind }), ...(name !== undefined && { name }) }] : [];
   });
+}
+
+function withoutVersion(url: string): string {
+  return url.replace(/\?.*$/, '').replaceAll(/v?\d+(?:\.\d+)+(?:-rc\.?\d+)?|\b[\da-f]{40}\b/g, 'VERSION');
+}
+
+function chartsOf(value: JsonObject): string[] {
+  return listOf(value['helmCharts'])
+    .filter(isJsonObject)
+    .map(({ name, releaseName, namespace }) => {
+      const release = [textOf(namespace) ?? [], textOf(releaseName) ?? textOf(name) ?? ''].flat().join('/');
+      return `release ${release} of chart ${textOf(name) ?? ''}`;
+    });
 }
 
 const OTHER_TOOLS = ['helmCharts', 'helmChartInflationGenerator', 'generators'];

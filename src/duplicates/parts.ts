@@ -59,6 +59,7 @@ export function partsOf({
   patchesOf,
 }: Written): Parts {
   const byFolder = new Map(kustomizations.map((one) => [one.folder, one]));
+  const listed = listedFolders(byFolder);
   const byFile = Map.groupBy(manifests, (one) => one.file);
   const used = new Set(kustomizations.flatMap((one) => [...one.resources, ...one.components, ...one.parts]));
   const plain = [...byFile.keys()].filter((file) => !used.has(file));
@@ -101,7 +102,7 @@ export function partsOf({
     isKustomization,
     objectsOf,
     appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
-    builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder) : undefined),
+    builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder, listed) : undefined),
     build: (asWritten, folder) => {
       const own = byFolder.get(folder);
       const deployment = own ? overridden(asWritten, folder, overrides) : asWritten;
@@ -174,13 +175,31 @@ const EMPTY: Kustomization = {
   renamed: [],
   missing: [],
   notSeen: [],
+  fetches: [],
 };
 
-function builderOf(folder: string, byFolder: ReadonlyMap<string, Kustomization>): Owner {
+/** Folders of which one kustomization, wherever it lies, names most members: it is the list of those that are in use. */
+function listedFolders(byFolder: ReadonlyMap<string, Kustomization>): ReadonlySet<string> {
+  const members = Map.groupBy(byFolder.keys(), (folder) => dirname(folder));
+  const listed = [...byFolder.values()].flatMap(({ resources }) =>
+    [
+      ...Map.groupBy(
+        resources.filter((path) => byFolder.has(path)),
+        (path) => dirname(path),
+      ),
+    ]
+      .filter(([parent, named]) => named.length > 2 && 2 * named.length > (members.get(parent)?.length ?? 0))
+      .map(([parent]) => parent),
+  );
+  return new Set(listed);
+}
+
+function builderOf(folder: string, byFolder: ReadonlyMap<string, Kustomization>, listed: ReadonlySet<string>): Owner {
   const label = `kustomization ${folder}`;
   const above = foldersAround(folder).findLast((path) => byFolder.has(path));
   const isLeftOut =
-    above !== undefined && byFolder.get(above)?.resources.some((path) => isBeside(path, folder, byFolder));
+    (above !== undefined && byFolder.get(above)?.resources.some((path) => isBeside(path, folder, byFolder))) ||
+    listed.has(dirname(folder));
   return {
     label,
     tool: 'kustomize',

@@ -1,6 +1,7 @@
 import { acceptedIn } from '../duplicates/accepted.ts';
 import { takenFrom } from '../duplicates/prune.ts';
 import { apartIn } from '../duplicates/apart.ts';
+import { beginningsAmong } from '../duplicates/beginnings.ts';
 import { certainParts } from '../duplicates/certain-parts.ts';
 import { wasThere } from '../duplicates/before.ts';
 import { DELETED } from '../duplicates/contents.ts';
@@ -133,7 +134,7 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
   // who names one namespace for all says that they go to one place
   const whyApart = input.namespace === undefined ? apartIn(collisions, scan.manifests) : () => undefined;
   const whyTwice = (one: Manifest): string | undefined => scan.whyTwice.get(one.root)?.(one);
-  const judging = { strict: input.strict, whyApart, whyTwice };
+  const judging = { strict: input.strict, whyApart, whyTwice, hintOf: beginningsAmong(scan.manifests) };
   const duplicates = collisions
     .flatMap((collision) => certainParts(collision, whyApart))
     .map((collision) =>

@@ -57,6 +57,8 @@ export interface ManifestChanges {
   readonly ownerless: readonly Manifest[];
   /** Templates that are gone from a chart, and that made something with data: `charts/shop/templates/pvc.yaml (PersistentVolumeClaim)`. */
   readonly templates: readonly string[];
+  /** Charts and remote bases that fewer kustomizations name than before. What they made was never seen. */
+  readonly unfetched: readonly string[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -82,7 +84,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   const applications = await redirected(found.kept, before, after, surroundings);
   const leaving = [
     ...leavingObjects(applications, before, after, surroundings),
-    ...droppedByOne(before, after, surroundings),
+    ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
   ];
   const gone = [...moved.map((one) => one.before), ...removed];
@@ -97,7 +99,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
       return { ...one, ...prunedOf(manifest, values.get(manifest), because, isOwnerDeleted) };
     });
   const files = new Set(later.files.map(({ shown }) => shown));
-  const orChart = chartsIn(later) > chartsIn(earlier) ? ', unless a new chart makes it' : '';
+  const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
   const whyGone = (one: Manifest): string =>
     `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${orChart}`;
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
@@ -112,6 +114,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
       (one) => !isManaged(one.owner) && !isPrunable(one) && !unused.has(one) && takenFrom(one) !== undefined,
     ),
     templates: await goneTemplates(earlier, later),
+    unfetched: fewerIn(earlier.fetched, later.fetched),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
       before,
@@ -122,8 +125,8 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
         ...removed.map((one) => prunedOf(one, values.get(one), whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
         ...leaving
-          .filter(({ manifest }) => !told.has(manifest))
-          .map(({ manifest, because }) => prunedOf(manifest, values.get(manifest), because)),
+          .filter(({ manifest }) => !told.has(manifest) && hasPlainName(manifest))
+          .map(({ manifest, because }) => prunedOf(manifest, values.get(manifest), `${because}${orChart}`)),
       ].filter(({ manifest }) => !isStuck(manifest)),
       new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
     ),
@@ -159,8 +162,14 @@ async function withOwners(before: Scan, found: readonly Pruned[], judged: Readon
     [root, file, kind, namespace, name, owner?.home, owner?.server, guard].join('\0'),
   );
   return withNamespaces([...rows.values()].flatMap((same) => same.slice(0, 1))).toSorted(
-    (a, b) => Number(a.takes === undefined) - Number(b.takes === undefined),
+    (a, b) => rankOf(a) - rankOf(b),
   );
+}
+
+/** Data itself, then what takes something along. */
+function rankOf({ manifest: { kind }, takes }: Pruned): number {
+  if (takes === undefined) return 2;
+  return kind === 'PersistentVolumeClaim' || kind === 'Namespace' ? 0 : 1;
 }
 
 /**
@@ -199,6 +208,13 @@ function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
   );
 }
 
+function fewerIn(before: readonly string[], after: readonly string[]): string[] {
+  const left = Map.groupBy(after, (one) => one);
+  return [...Map.groupBy(before, (one) => one)].flatMap(([one, all]) =>
+    all.length > (left.get(one)?.length ?? 0) ? [one] : [],
+  );
+}
+
 /** Those without an expression are objects, and judged as such. */
 async function goneTemplates(before: Scan, after: Scan): Promise<string[]> {
   const left = new Set(after.files.map(({ shown }) => shown));
@@ -214,8 +230,9 @@ async function goneTemplates(before: Scan, after: Scan): Promise<string[]> {
 }
 
 /** What they make is not known here. */
-function chartsIn({ unrendered, manifests }: Scan): number {
-  return unrendered.length + releasesIn(manifests).length;
+function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
+  const releases = releasesIn(manifests).map((one) => JSON.stringify(one.made));
+  return [...unrendered.map(({ folder }) => folder), ...releases, ...fetched];
 }
 
 const NOT_DEPLOYED = 'nothing deploys it any more';
@@ -280,14 +297,24 @@ interface Leaving {
  * What had several owners, of which one no longer has it: that one deletes it, if it was the last to apply it, though the others still
  * need it (facts 57 and 58).
  */
-function droppedByOne(before: Scan, after: Scan, surroundings: Surroundings): Leaving[] {
+function droppedByOne(
+  before: Scan,
+  after: Scan,
+  surroundings: Surroundings,
+  isPrunable: (one: Manifest) => boolean,
+): Leaving[] {
+  // an owner that nobody deploys does not change when its manifest goes
+  const there = new Set(after.manifests.filter((one) => one.deploys).map(labelOf));
+  const unmoved = new Set(
+    before.manifests.filter((one) => one.deploys && !there.has(labelOf(one)) && !isPrunable(one)).map(labelOf),
+  );
   const later = Map.groupBy(after.manifests, (one) => identityKey(one, surroundings));
   const earlier = Map.groupBy(before.manifests, (one) => identityKey(one, surroundings));
   return [...earlier].flatMap(([key, were]) => {
     const owners = new Set(were.flatMap(({ owner }) => owner?.label ?? []));
     const left = new Set((later.get(key) ?? []).flatMap(({ owner }) => owner?.label ?? []));
     const [still] = [...left].filter((label) => owners.has(label));
-    const manifest = were.find(({ owner }) => owner?.deletes && !left.has(owner.label));
+    const manifest = were.find(({ owner }) => owner?.deletes && !left.has(owner.label) && !unmoved.has(owner.label));
     return still === undefined || !manifest
       ? []
       : [{ manifest, because: `${manifest.owner?.label ?? ''} held it too, and drops it; ${still} still needs it` }];

@@ -1,5 +1,6 @@
 import { isAbsolute, join, relative } from 'node:path';
 import type { Kustomization } from '../duplicates/kustomization.ts';
+import { isKeptToRead } from '../duplicates/apart.ts';
 import { contentOf } from '../duplicates/contents.ts';
 import type { ParameterFile } from '../duplicates/generators.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
@@ -41,6 +42,8 @@ export interface Scan {
   readonly unrendered: readonly UnrenderedChart[];
   /** What would have to be run, fetched or asked for to be known. */
   readonly notSeen: readonly NotRead[];
+  /** Charts and remote bases of kustomizations, once for each that names one. */
+  readonly fetched: readonly string[];
   /** Owners that read a folder which is not there (place.ts). */
   readonly stuck: ReadonlySet<string>;
   /** By root. */
@@ -57,6 +60,7 @@ interface Gathered {
   readonly ignored: NotRead[];
   readonly unrendered: Map<string, UnrenderedChart & { files: number; values: string[] }>;
   readonly notSeen: NotRead[];
+  readonly fetched: string[];
   readonly stuck: Set<string>;
   readonly whyTwice: Map<string, Placement['whyTwice']>;
   readonly files: Map<string, ManifestFile>;
@@ -71,6 +75,7 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles):
     ignored: [],
     unrendered: new Map(),
     notSeen: [],
+    fetched: [],
     stuck: new Set(),
     whyTwice: new Map(),
     files: new Map(),
@@ -132,6 +137,7 @@ async function scanRoot(
     fresh = read.manifests.slice(known);
   }
   const kustomizations = [...read.kustomizations.values()];
+  into.fetched.push(...kustomizations.flatMap(({ file, fetches }) => (isKeptToRead(file) ? [] : fetches)));
   const isDeployed = read.manifests.some((one) => one.deploys);
   const around = isDeployed ? await from.repository(paths.find((path) => path !== '-') ?? '.') : undefined;
   const { patchesOf } = isDeployed ? await import('../duplicates/patches.ts') : { patchesOf: () => [] };

@@ -97,7 +97,7 @@ describe('ten thousand random mutations of valid files', () => {
             explain(
               collision,
               collision.manifests.map((one) => objects[one.ordinal]?.value),
-              { strict: false, whyApart: () => undefined, whyTwice: () => undefined },
+              { strict: false, whyApart: () => undefined, whyTwice: () => undefined, hintOf: () => [] },
             ),
           );
         expect(performance.now() - began).toBeLessThan(30_000);

@@ -89,6 +89,24 @@ describe('what drctl cannot judge is a result too', () => {
     ]);
   });
 
+  const remote = (version: string) => `resources: [a.yaml, 'https://example.com/store/${version}/all.yaml']\n`;
+  const charts = (version: string) =>
+    `resources: [a.yaml]\nhelmCharts: [{name: postgresql, releaseName: orders, version: ${version}}]\n`;
+
+  it.each([
+    [remote('v1.2.0'), 'resources: [a.yaml]\n', ['https://example.com/store/VERSION/all.yaml']],
+    [remote('v1.2.0'), remote('v1.3.0'), []],
+    [charts('1.0.0'), 'resources: [a.yaml]\n', ['release orders of chart postgresql']],
+    [charts('1.0.0'), charts('1.0.0').replace('orders', 'bills'), ['release orders of chart postgresql']],
+    [charts('1.0.0'), charts('2.0.0'), []],
+  ])('where a kustomization %j becomes %j', async (before, after, gone) => {
+    const root = folderOf({});
+    for (const text of [before, after]) commitIn(root, { ...web, 'web/kustomization.yaml': text });
+    const { runs } = duplicatesSarif(await reportIn(root, { changedSince: 'HEAD~1..HEAD' })) as Sarif;
+    const said = runs[0].results.filter(({ ruleId }) => ruleId === 'not-judged').map(({ message }) => message.text);
+    expect(said).toEqual(gone.map((one) => expect.stringContaining(`no longer has ${one}.`) as string));
+  });
+
   it('where a chart is not rendered', async () => {
     const { runs } = await sarifOf({ ...chart, 'db/templates/pvc.yaml': templated });
     expect(runs[0].results).toMatchObject([{ ruleId: 'not-seen', level: 'note' }]);

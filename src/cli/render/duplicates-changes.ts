@@ -34,6 +34,7 @@ export function changesJson(changes: Changes): unknown {
         ...changes.renamedReleases,
         ...changes.ownerless.map(label),
         ...changes.templates,
+        ...changes.unfetched,
       ]),
     ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
@@ -90,14 +91,26 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
 }
 
 /** What a change may do beside what it is known to delete. Every format says these: silence would read as "nothing is deleted". */
-export function notJudgedTexts({ stuck, revised, renamedReleases, ownerless, templates }: Changes): string[] {
+export function notJudgedTexts({
+  stuck,
+  revised,
+  renamedReleases,
+  ownerless,
+  templates,
+  unfetched,
+}: Changes): string[] {
   return [
     ...(stuck.length === 0 ? [] : [stuckText(stuck)]),
     ...(revised.length === 0 ? [] : [revisedText(revised)]),
     ...(renamedReleases.length === 0 ? [] : [renamedText(renamedReleases)]),
     ...(ownerless.length === 0 ? [] : [ownerlessText(ownerless)]),
     ...(templates.length === 0 ? [] : [templatesText(templates)]),
+    ...(unfetched.length === 0 ? [] : [unfetchedText(unfetched)]),
   ];
+}
+
+function unfetchedText(gone: readonly string[]): string {
+  return `NOT JUDGED: a kustomization no longer has ${listed(gone)}. drctl has not seen what that made. With prune all of it is deleted, claims too.`;
 }
 
 function templatesText(gone: readonly string[]): string {
@@ -140,12 +153,12 @@ function applicationLines(one: RedirectedApplication, since: string, width: numb
 }
 
 /** Argo CD may prune what it deployed for an Application of this name and does not find in the new source (fact 58). */
-function redirectionText({ redirection, is, isStuck }: RedirectedApplication): string {
+export function redirectionText({ redirection, is, isStuck }: RedirectedApplication): string {
   if (isStuck) return '';
   const when = is.prunes ? 'at the next sync, because prune is on' : 'by the next sync with prune';
   const path = redirection.path ? `What it deployed and is not in the new source is deleted ${when}.` : '';
   const destination = redirection.destination
-    ? 'What it deployed to the old destination is no longer wanted there: deleted where it is still tracked, left behind elsewhere.'
+    ? 'What it deployed to the old destination is no longer wanted there. On the same cluster prune deletes it, claims too; on another one it is left behind.'
     : '';
   return [path, destination].filter((text) => text !== '').join(' ');
 }

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type { Occurrence } from '../../duplicates/explain.ts';
 import type { DuplicatesReport, Finding } from '../../operations/duplicates.ts';
 import { VERSION } from '../version.ts';
-import { notJudgedTexts, prunedRow } from './duplicates-changes.ts';
+import { notJudgedTexts, prunedRow, redirectionText } from './duplicates-changes.ts';
 
 const RULES = {
   redefinition: 'One Application name with two destinations or sources',
@@ -40,7 +40,7 @@ export function duplicatesSarif(report: DuplicatesReport): unknown {
             result(
               'redirected',
               'warning',
-              `Application ${one.after.name} has another destination or source than at ${changes?.since}.`,
+              `Application ${one.after.name} has another destination or source than at ${changes?.since}. ${redirectionText(one)}`.trimEnd(),
               [one.after],
             ),
           ),
