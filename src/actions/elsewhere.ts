@@ -15,6 +15,9 @@ const OTHERS: Readonly<Record<string, string>> = {
   'configsync.gke.io/resource-id': 'Config Sync object',
 };
 
+/** fluxcd.control-plane.io/operator, "ResourceSet": the label on what it applies. To suspend Kustomizations does not stop it. */
+const RESOURCE_SET = 'resourceset.fluxcd.controlplane.io/name';
+
 /** Programs that deploy to the cluster on which they run, by the name of their Deployment or StatefulSet. */
 const AGENTS: Readonly<Record<string, string>> = {
   // fleet.rancher.io, "Architecture"
@@ -27,10 +30,11 @@ const AGENTS: Readonly<Record<string, string>> = {
 
 export function otherMarkOf({
   kind,
-  metadata: { name, namespace = '', annotations = {} },
+  metadata: { name, namespace = '', annotations = {}, labels = {} },
 }: KubeObject): string | undefined {
   const agent = kind === 'PersistentVolumeClaim' || !Object.hasOwn(AGENTS, name) ? undefined : AGENTS[name];
   if (agent !== undefined) return `${agent} (${namespace}/${name} runs here)`;
+  if (labels[RESOURCE_SET] !== undefined) return `ResourceSet ${labels[RESOURCE_SET]} of the Flux Operator`;
   const [key, what] = Object.entries(OTHERS).find(([one]) => annotations[one] !== undefined) ?? [];
   return key === undefined ? undefined : `${what ?? ''} ${annotations[key] ?? ''}`;
 }

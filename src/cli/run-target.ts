@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { compareIdentity, newServers } from '../engine/cluster/identity.ts';
 import { DrctlError, messageOf } from '../model/errors.ts';
-import type { Target, TargetClass } from '../model/target.ts';
+import { stricterOf, type Target, type TargetClass } from '../model/target.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { exitCode } from './report-error.ts';
 import { pinsOf } from './pins.ts';
@@ -60,12 +60,28 @@ export async function addTarget(name: string, flags: AddFlags): Promise<void> {
     });
   const target = targetFrom(name, flags);
   const pinned = flags['no-pin'] ? target : { ...target, pinned: pinsOf(await identityOf(target), new Date()) };
+  warnOfTwin(pinned, tools.targets.list());
   tools.targets.save(pinned);
   out(
     flags,
     pinned,
     `${name} written to ${tools.targets.file}${flags['no-pin'] ? ', not pinned' : `, pinned to kube-system ${pinned.pinned?.cluster.kubeSystemUid ?? ''}`}`,
   );
+}
+
+/** A wrong `--context` is enough to call production "staging". */
+function warnOfTwin(target: Target, others: readonly Target[]): void {
+  const uid = target.pinned?.cluster.kubeSystemUid;
+  const twin = others.find(
+    (one) =>
+      uid !== undefined &&
+      one.pinned?.cluster.kubeSystemUid === uid &&
+      stricterOf(target.class, one.class) !== target.class,
+  );
+  if (twin)
+    process.stderr.write(
+      `WARNING  This is the same cluster as ${twin.name}, which is ${twin.class}. As ${target.class}, --yes answers questions on it. Check --context.\n`,
+    );
 }
 
 function targetFrom(name: string, flags: AddFlags): Target {

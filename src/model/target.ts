@@ -1,5 +1,12 @@
 export type TargetClass = 'sandbox' | 'staging' | 'production';
 
+const STRICTNESS: readonly TargetClass[] = ['sandbox', 'staging', 'production'];
+
+/** The class on which flags answer less. `other` may come from a journal: a word that is no class changes nothing. */
+export function stricterOf(one: TargetClass, other: string | undefined): TargetClass {
+  return STRICTNESS.findLast((known) => known === one || known === other) ?? one;
+}
+
 /** Who answers at an endpoint. Hard pins: kube-system's uid, account, region, and one of CA digest, EKS ARN, node instances. */
 export interface ClusterIdentity {
   readonly kubeSystemUid: string;

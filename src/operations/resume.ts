@@ -1,5 +1,5 @@
 import { digestOf } from '../model/digest.ts';
-import type { Identity, Target } from '../model/target.ts';
+import { type Identity, stricterOf, type Target } from '../model/target.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import { isJsonObject } from '../model/json.ts';
@@ -95,7 +95,8 @@ export function targetOfRun({ run, target: was }: RunOpened, tools: Pick<Toolbox
   ] as const;
   // an endpoint that was added since is none that the run has used
   const other = places.find(([, of]) => of(was.identity) !== undefined && of(was.identity) !== of(now));
-  if (!other) return target;
+  // another class in the configuration does not let flags answer for a run on production
+  if (!other) return { ...target, class: stricterOf(target.class, was.class) };
   const [what, of] = other;
   const message = `run ${run} began on the ${what} ${of(was.identity) ?? ''}, but target "${was.name}" now names ${of(now) ?? 'none'}`;
   throw new DrctlError('WrongCluster', 'user', message, {

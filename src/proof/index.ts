@@ -227,7 +227,8 @@ async function workloadsIn(
       // a Rollout often has the name of the Deployment whose template it takes
       one.wantsPods
         ? !pods.some(({ name }) => isNamedAfter(name, one))
-        : owned.some((claim) => isNamedAfter(claim, one)) && !others.some(({ name }) => isNamedAfter(name, one)),
+        : (one.keepsData || owned.some((claim) => isNamedAfter(claim, one))) &&
+          !others.some(({ name }) => isNamedAfter(name, one)),
     );
   const found = isNamedOnly
     ? workloadFindings(

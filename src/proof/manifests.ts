@@ -2,6 +2,7 @@ import { isOfDatabase } from '../inventory/custom-kinds.ts';
 import { type DumpedClaim, dumpedClaimsIn } from '../inventory/dumped-claims.ts';
 import { fieldOf, numberAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
+import { operatorOf } from '../inventory/operators/index.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
@@ -11,6 +12,8 @@ import { isWorkload, type Meant, meantBy } from './workloads.ts';
 export interface Resource extends Meant {
   /** It says so itself, also where it has no claim. */
   readonly wantsPods: boolean;
+  /** It is a database, also where none of its claims is there. */
+  readonly keepsData: boolean;
 }
 
 export interface FromManifests {
@@ -46,7 +49,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     meant: objects.filter(isWorkload).map(meantBy),
     databases: objects
       .filter(({ apiVersion, kind }) => isOfDatabase(apiVersion, kind))
-      .map((one) => ({ ...meantBy(one), wantsPods: wantsPods(one) })),
+      .map((one) => ({ ...meantBy(one), wantsPods: wantsPods(one), keepsData: keepsData(one) })),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
     dumped: dumpedClaimsIn(objects),
@@ -59,4 +62,15 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
 function wantsPods(object: KubeObject): boolean {
   const pods = fieldOf(object, 'spec', 'template', 'spec', 'containers') ?? fieldOf(object, 'spec', 'workloadRef');
   return pods !== undefined && (numberAt(object, 'spec', 'replicas') ?? 0) > 0;
+}
+
+const COUNTS = ['replicas', 'instances', 'members', 'size', 'clusterSize'];
+const STORAGE = /"(?:storage|persistence|volumeClaimTemplates?|\w*[vV]olumeClaimSpec)":/;
+
+/** Of an operator that drctl knows, or one that asks for members. A topic has replicas too, but neither storage nor members. */
+function keepsData(object: KubeObject): boolean {
+  if (operatorOf(object)) return true;
+  const counts = COUNTS.filter((field) => (numberAt(object, 'spec', field) ?? 0) > 0);
+  const hasMembers = counts.includes('members') || counts.includes('instances');
+  return hasMembers || (counts.length > 0 && STORAGE.test(JSON.stringify(object['spec'])));
 }

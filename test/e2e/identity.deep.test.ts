@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { assertCode, Place } from './program.ts';
@@ -136,5 +136,16 @@ test('--yes answers nothing on production', async () => {
   });
   assertCode(ran, 4);
   expect(documentOf(ran).waitingFor).toEqual(['the plan']);
+  expect(place.writes()).toEqual([]);
+});
+
+test('a run on production stays one when its class is edited, and a second target on that cluster is warned of', async () => {
+  const flags = await withProduction();
+  const config = flags[1] ?? '';
+  const twin = await place.run(addTarget('stage', 'staging', ['--config', config]));
+  expect(twin.stderr).toContain('the same cluster as prod, which is production');
+  assertCode(await place.run(['run', 'namespace-deleted', '--target', 'prod', ...flags]), 4);
+  writeFileSync(config, readFileSync(config, 'utf8').replace('class: production', 'class: sandbox'));
+  assertCode(await place.run(['resume', '--config', config, '--yes']), 4);
   expect(place.writes()).toEqual([]);
 });

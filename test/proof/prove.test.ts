@@ -335,7 +335,8 @@ describe('the last look', () => {
     expect(wrongIn(await look(beside, ['/manifests']))).toContain(stopped);
     const running = { ...world, objects: [claim, volume, own, readyPod('orders-1')] };
     expect(wrongIn(await look(running, ['/manifests']))).not.toContain(stopped);
-    const topic = { ...WELL, objects: [claim, volume], files: [{ path, text }] };
+    const other = text.replace('postgresql.cnpg.io/v1\nkind: Cluster', 'kafka.strimzi.io/v1\nkind: KafkaTopic');
+    const topic = { ...WELL, objects: [claim, volume], files: [{ path, text: other }] };
     expect(wrongIn(await look(topic, ['/manifests']))).toEqual([]);
   });
 

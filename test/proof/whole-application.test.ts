@@ -73,6 +73,18 @@ describe('the last look, where all pods are ready,', () => {
     expect(await wrongWith([...running, readyPod('web-5d9f-x')], rollout)).toEqual([]);
   });
 
+  it.each([
+    ['postgresql.cnpg.io/v1 Cluster', {}, 1],
+    ['k8s.mariadb.com/v1alpha1 MariaDB', { replicas: 1, storage: { size: '1Gi' } }, 1],
+    ['mongodbcommunity.mongodb.com/v1 MongoDBCommunity', { members: 3 }, 1],
+    ['kafka.strimzi.io/v1 KafkaTopic', { replicas: 3 }, 0],
+    ['k8s.mariadb.com/v1alpha1 Backup', { storage: { s3: {} } }, 0],
+  ])('misses a %s %j of which neither a claim nor a pod is there: %i', async (what, spec, count) => {
+    const resource = make(`${what} shop/orders`, { spec });
+    expect(await wrongWith(running, resource)).toHaveLength(count);
+    expect(await wrongWith([...running, readyPod('orders-1')], resource)).toEqual([]);
+  });
+
   it('doubts an application that mounts none of its claims, unless a job of it will', async () => {
     const bare = [SET, { ...readyPod('db-0'), spec: { volumes: [{ emptyDir: {} }] } }];
     expect(await wrongWith(bare)).toEqual([expect.stringContaining('unseen: No pod of shop mounts a claim')]);

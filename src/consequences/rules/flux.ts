@@ -2,8 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
-import { isHook, isKind, nameOf, type Thing } from '../thing.ts';
+import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
+import { dataBelow } from './argocd-reach.ts';
+import { doubtElsewhere } from './flux-elsewhere.ts';
 import { mayStart, startedBy } from './started.ts';
 import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
 import { keptByPodsIn } from './kept-by-pods.ts';
@@ -150,9 +153,39 @@ function isUpToDate({ endpoint, object }: Thing, view: ClusterView): boolean {
 function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (isSuspended(is)) return [];
   const made = madeAnew(is, view);
-  if (!acts(is)) return made;
-  const through = `${nameOf(is)} deletes what it deployed that its source no longer holds`;
-  return [...made, ...notKept(was, view).map((thing) => ({ thing, through, may: true as const }))];
+  if (!acts(is)) return [...made, ...throughChildren(is, view)];
+  const what = 'deletes what it deployed that its source no longer holds';
+  const own = notKept(was, view).map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const }));
+  return [...made, ...own, ...doubtElsewhere(was, what), ...throughChildren(is, view)];
+}
+
+/**
+ * A Kustomization also writes the Kustomizations, HelmReleases and sources that it deploys, and these then delete by themselves. That needs no
+ * pruning of its own. A child that is suspended counts too: it is often resumed in the same step.
+ */
+function throughChildren(parent: Thing, view: ClusterView): Reaction[] {
+  const found = new Map([[keyOf(parent), parent]]);
+  // a Map also gives what is added while it is read
+  for (const one of found.values())
+    for (const child of deployedBy(one, view).flatMap((made) => deployersBehind(made, view)))
+      found.set(keyOf(child), child);
+  return [...found.values()].slice(1).flatMap((child) => {
+    const what = `${nameOf(parent)} may give it another source`;
+    const through = `${nameOf(parent)} may give ${nameOf(child)} another source, which then deletes it. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+    const lost = notKept(child, view)
+      .flatMap((one) => dataBelow(one, view))
+      .filter((one) => dataOf(one, view) === 'lost');
+    return [
+      ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
+      ...doubtElsewhere(child, what),
+    ];
+  });
+}
+
+/** The deployer that an object is, or those that read it. */
+function deployersBehind(thing: Thing, view: ClusterView): Thing[] {
+  if (isKind(thing, KUSTOMIZE, 'Kustomization') || isKind(thing, HELM, 'HelmRelease')) return [thing];
+  return groupOf(thing.object.apiVersion) === SOURCE ? usersOf(thing, view) : [];
 }
 
 /** What it deletes to make it anew, whatever its own settings say: a hook of a chart, and what asks for that by a word of its own. */
@@ -174,8 +207,11 @@ function madeAnew(is: Thing, view: ClusterView): Reaction[] {
 function deleted(was: Thing, view: ClusterView): Reaction[] {
   const policy = textAt(was.object, 'spec', 'deletionPolicy') ?? 'MirrorPrune';
   if (policy === 'MirrorPrune' ? !acts(was) : policy === 'Orphan' || isSuspended(was)) return [];
-  const through = `${nameOf(was)} deletes what it deployed when it is deleted`;
-  return notKept(was, view).map((thing) => ({ thing, through }));
+  const what = 'deletes what it deployed when it is deleted';
+  return [
+    ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),
+    ...doubtElsewhere(was, what),
+  ];
 }
 
 /** What it deployed and is not marked to be left alone. */
