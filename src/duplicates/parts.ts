@@ -68,9 +68,7 @@ export function partsOf({
   const objects = [...byFile.keys()].filter((file) => !parts.has(file) || !used.has(file));
   const others = [...files, ...kustomizations.map((one) => one.file)];
   const layout = layoutOf(objects, others, given, isKustomization);
-  const notSeen = new Map<string, NotRead>();
-  for (const one of kustomizations)
-    for (const reason of one.notSeen) notSeen.set(`${one.file}\0${reason}`, { file: one.file, line: 1, reason });
+  const notSeen = notSeenIn(kustomizations);
   const made = new Map<Manifest, readonly Manifest[]>();
   const withMade = (one: Manifest): readonly Manifest[] => {
     if (!isSet(one)) return [one];
@@ -128,6 +126,12 @@ export function partsOf({
     problems: () => kustomize.problems,
     notSeen: () => [...notSeen.values()],
   };
+}
+
+/** Each once, by file and reason. */
+function notSeenIn(kustomizations: readonly Kustomization[]): Map<string, NotRead> {
+  const all = kustomizations.flatMap(({ file, notSeen }) => notSeen.map((reason) => ({ file, line: 1, reason })));
+  return new Map(all.map((one) => [`${one.file}\0${one.reason}`, one]));
 }
 
 /** Kustomizations that no other one takes up; of those that only take up each other, the first. */
