@@ -62,7 +62,15 @@ const WAYS: readonly Way[] = [
     group: 'kustomize.toolkit.fluxcd.io',
     kind: 'Kustomization',
     how: PRUNES,
-    event: (was) => with_(was, { path: 'another' }),
+    event: (was) => with_(was, { path: 'another', force: false }),
+    isByGit: true,
+  },
+  {
+    group: 'kustomize.toolkit.fluxcd.io',
+    kind: 'Kustomization',
+    how: 'deletes them and makes them anew when a commit changes what cannot be changed (force: true)',
+    event: (was) =>
+      fieldOf(was.object, 'spec', 'force') === true ? with_(was, { path: 'another', prune: false }) : { was, is: was },
     isByGit: true,
   },
   { group: 'kustomize.toolkit.fluxcd.io', kind: 'Kustomization', how: ALONG, event: DELETED, isByGit: true },

@@ -7,6 +7,7 @@ import { ClusterView } from './cluster-view.ts';
 import { dataOf } from './data.ts';
 import { eventOf } from './event-of.ts';
 import { lookAround } from './look.ts';
+import { onlyStops } from './only-stops.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from './rule.ts';
 import { isData, nameOf, refOf, type Thing } from './thing.ts';
 
@@ -18,7 +19,7 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
   return async (changes, world) => {
     const idle = await idlePrograms(changes, world);
     const concerned = changes.filter((change) => idle.length > 0 || rules.some((rule) => rule.concerns(change)));
-    if (concerned.length === 0) return changes.map(() => []);
+    if (concerned.every(onlyStops)) return changes.map(() => []);
     const mustLook =
       idle.length > 0 || concerned.some((change) => rules.some((rule) => rule.alone !== true && rule.concerns(change)));
     const view = mustLook ? await lookAround(concerned, world) : new ClusterView({ now: targetTime(world) });

@@ -27,7 +27,7 @@ export const CONTROLLER_KINDS: readonly KindRead[] = [
   { versions: ['argoproj.io/v1alpha1'], kind: 'ApplicationSet' },
   { versions: ['kustomize.toolkit.fluxcd.io/v1', 'kustomize.toolkit.fluxcd.io/v1beta2'], kind: 'Kustomization' },
   { versions: ['helm.toolkit.fluxcd.io/v2', 'helm.toolkit.fluxcd.io/v2beta1'], kind: 'HelmRelease' },
-  ...['GitRepository', 'OCIRepository', 'Bucket'].map((kind) => ({
+  ...['GitRepository', 'OCIRepository', 'Bucket', 'HelmChart'].map((kind) => ({
     versions: ['source.toolkit.fluxcd.io/v1', 'source.toolkit.fluxcd.io/v1beta2'],
     kind,
   })),

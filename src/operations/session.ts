@@ -74,7 +74,7 @@ async function filesAt(path: string, world: OpenWorld['world']): Promise<readonl
   try {
     return await world.files(path);
   } catch (error) {
-    if (isDrctlError(error, 'FilesUnreadable')) return [];
+    if (isDrctlError(error, 'FilesUnreadable') || isDrctlError(error, 'ManifestUnreadable')) return [];
     throw error;
   }
 }

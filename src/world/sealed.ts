@@ -65,13 +65,13 @@ function withoutCause(failure: Failure): Failure {
 }
 
 /**
- * A manifest file as it may be pinned and shown. One that holds a Secret with values is written anew, without its comments,
+ * A manifest file as it may be pinned and shown. One that holds a Secret, also in a comment, is written anew, without its comments,
  * since those hold passwords too; any other file is as it was.
  */
 export function sealedFile({ path, text }: SourceFile, vault: Vault): SourceFile {
   if (!/\bSecret(?:List)?\b/.test(text)) return { path, text };
   const values = valuesIn(path, text);
-  if (!values.some(hasSecret)) return { path, text };
+  if (!values.some(hasSecret) && !/#.*\bkind: *["']?Secret\b/.test(text)) return { path, text };
   const sealed = values.map((value) => yamlOf(sealAll(value, vault)));
   return { path, text: sealed.join('---\n') };
 }

@@ -10,6 +10,9 @@ const SEAL = 'sealed:';
 /** What kubectl leaves on an object is the whole of it, in the clear. */
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
+/** A copy of the object as JSON or YAML. Its values may be escaped, or be those of an earlier day. */
+const HAS_VALUES = /(?:^|[\s"{,])(?:stringData|data)\\*"?\s*:/;
+
 /** Some 10 ms a value: whoever finds a plan can still guess, but slowly, and at one key of one Secret at a time. */
 const COST = { N: 2 ** 12, r: 8, p: 1 };
 
@@ -58,8 +61,7 @@ export class Vault {
   scrub(text: string): string {
     let clean = text;
     for (const value of this.#values.values())
-      for (const shown of [value, Buffer.from(value, 'base64').toString('utf8')])
-        if (shown.length >= 4) clean = clean.replaceAll(shown, '[sealed]');
+      for (const shown of spellingsOf(value)) if (shown.length >= 4) clean = clean.replaceAll(shown, '[sealed]');
     return clean;
   }
 
@@ -83,9 +85,10 @@ export class Vault {
   #withoutCopies(metadata: JsonObject, name: string, values: readonly string[]): JsonObject {
     const { annotations } = metadata;
     if (!isJsonObject(annotations)) return metadata;
-    const shown = values.flatMap((value) => [value, Buffer.from(value, 'base64').toString('utf8')]);
+    const shown = values.flatMap(spellingsOf);
     const isCopy = (text: unknown): text is string =>
-      typeof text === 'string' && shown.some((value) => value.length >= 4 && text.includes(value));
+      typeof text === 'string' &&
+      (HAS_VALUES.test(text) || shown.some((value) => value.length >= 4 && text.includes(value)));
     const safe = Object.entries(annotations).map(([key, text]) => [
       key,
       isCopy(text) && !text.startsWith(SEAL) ? this.#sealOf(name, key, toBase64(text)) : text,
@@ -118,6 +121,12 @@ export class Vault {
       reason,
     });
   }
+}
+
+/** As it stands in `data`, in the clear, and inside a text of JSON. */
+function spellingsOf(value: string): string[] {
+  const plain = Buffer.from(value, 'base64').toString('utf8');
+  return [value, plain, JSON.stringify(plain).slice(1, -1)];
 }
 
 /** Of the core group, in any version. */

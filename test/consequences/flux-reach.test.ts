@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/model/json.ts';
-import { after, claimed, deleting, make, patching } from './objects.ts';
+import { after, applying, claimed, deleting, make, patching } from './objects.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 const of = (name: string) => ({ labels: { [`${KUSTOMIZE}/name`]: name, [`${KUSTOMIZE}/namespace`]: 'flux-system' } });
@@ -61,4 +61,48 @@ describe('what Flux deploys to another cluster', () => {
     const root = kustomization('root', { suspend: true, prune: false });
     expect(after([root, remote(claim, of('root'))], patching(root, RESUME))).toEqual([asks]);
   });
+});
+
+describe('a HelmRelease', () => {
+  const HELM = 'helm.toolkit.fluxcd.io';
+  const release = (place: string, spec: JsonObject = {}) => make(`${HELM}/v2 HelmRelease ${place}/db`, { spec });
+  const orders = (policy: 'Delete' | 'Retain' = 'Delete') =>
+    claimed('orders', policy, {
+      labels: { [`${HELM}/name`]: 'db', [`${HELM}/namespace`]: 'shop' },
+      annotations: { 'meta.helm.sh/release-name': 'db', 'meta.helm.sh/release-namespace': 'shop' },
+    });
+
+  test.each([
+    ['in its namespace', release('shop')],
+    ['from another namespace', release('flux-system', { targetNamespace: 'shop', releaseName: 'db' })],
+  ])('that is made %s over a release that is still there is asked about', (_where, made) => {
+    expect(after(orders(), applying(made, true))).toEqual([ASKS]);
+    expect(after(orders('Retain'), applying(made, true))).toEqual([]);
+  });
+
+  test.each(['ConfigMap', 'Secret'])('gets other values from a %s that is made', (kind) => {
+    const reader = release('shop', { valuesFrom: [{ kind, name: 'values', optional: true }] });
+    expect(after([reader, ...orders()], applying(make(`v1 ${kind} shop/values`), true))).toEqual([ASKS]);
+    expect(after([reader, ...orders()], applying(make(`v1 ${kind} shop/other`), true))).toEqual([]);
+  });
+
+  test('reads a repository through a HelmChart', () => {
+    const repository = make('source.toolkit.fluxcd.io/v1 HelmRepository shop/charts', { spec: { url: 'a' } });
+    const chart = make('source.toolkit.fluxcd.io/v1 HelmChart shop/db', {
+      spec: { sourceRef: { kind: 'HelmRepository', name: 'charts' } },
+    });
+    const objects = [repository, chart, release('shop', { chartRef: { kind: 'HelmChart', name: 'db' } }), ...orders()];
+    expect(after(objects, patching(repository, { spec: { url: 'b' } }))).toEqual([
+      'PersistentVolumeClaim shop/orders: lost, maybe',
+    ]);
+  });
+
+  test('has nothing of another one with the same name', () => {
+    expect(after([release('wiki'), ...orders()], deleting(release('wiki')))).toEqual([]);
+  });
+});
+
+test('a Kustomization that forces and does not prune leaves its objects when it is deleted', () => {
+  const forcing = kustomization('bank', { prune: false, force: true });
+  expect(after([forcing, ...claimed('orders', 'Delete', of('bank'))], deleting(forcing))).toEqual([]);
 });

@@ -250,8 +250,8 @@ describe('what a prune deletes', () => {
     };
     const { changes } = await since(repository(before, {}, ['ns.yaml', 'app.yaml', 'f.yaml', 'c.yaml']));
     expect(changes.wouldDelete.map(({ kind, takes, guard }) => [kind, takes, guard])).toEqual([
-      ['Application', 'everything that it deployed: it has the resources finalizer', null],
       ['Namespace', 'everything in it', null],
+      ['Application', 'everything that it deployed: it has the resources finalizer', null],
       ['ConfigMap', null, 'Prune=confirm'],
       ['ConfigMap', null, 'Prune=false'],
     ]);

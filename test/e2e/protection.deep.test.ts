@@ -32,6 +32,7 @@ test('without the right to take snapshots it keeps the volumes, names the right,
   const ran = await place.run([...RUN, '--yes']);
   assertCode(ran, 7);
   expect(ran.stdout).toContain('ec2:CreateSnapshot');
+  expect(ran.stdout).toContain('NOT all is protected');
   expect(writtenKinds()).toEqual(['persistentvolumes']);
   const { run, steps } = documentOf(ran);
   expect(steps.map(({ id }) => id)).toEqual(['retain']);
@@ -43,6 +44,14 @@ test('without the right to take snapshots it keeps the volumes, names the right,
   await place.control.call('rights.set', { user: 'admin', allow: ['*'], deny: [] });
   assertCode(await place.run(['resume', run, '--yes', '--json']), 0);
   expect(await disks()).toEqual(before);
+});
+
+test('a template of a Secret among the manifests keeps nothing from being protected', async () => {
+  const folder = join(place.program.home, 'chart');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'secret.yaml'), '{{- if .Values.password }}\nkind: Secret\n{{- end }}\n');
+  assertCode(await place.run([...RUN, '--yes', '--param', `manifests=${folder}`]), 4);
+  expect(writtenKinds()).toEqual(['persistentvolumes']);
 });
 
 test('a folder of manifests that is not there keeps nothing from being protected, and no workload is stopped', async () => {

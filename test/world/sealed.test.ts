@@ -62,6 +62,18 @@ describe('a seal', () => {
     expect(Object.keys(sealed.metadata.annotations)).toEqual(['kapp.k14s.io/original', 'kept']);
   });
 
+  test.each([
+    ['whose value JSON escapes', JSON.stringify({ key: `${PASSWORD}\n"` })],
+    ['of an earlier day', JSON.stringify({ stringData: { other: `${PASSWORD}-old` } })],
+  ])('seals a copy in an annotation %s', (_what, copy) => {
+    const metadata = { name: 'db', annotations: { copy } };
+    expect(
+      holdsSecret(
+        new Vault().seal({ apiVersion: 'v1', kind: 'Secret', metadata, stringData: { key: `${PASSWORD}\n"` } }),
+      ),
+    ).toBe(false);
+  });
+
   test('is put on no other object, nor on a kind of that name in another group', () => {
     const vault = new Vault();
     for (const one of [
@@ -90,6 +102,12 @@ describe('a seal', () => {
 
 describe('a manifest file', () => {
   const sealed = (text: string, vault = new Vault()): string => sealedFile({ path: '/m/a.yaml', text }, vault).text;
+
+  test('loses a Secret that stands in comments', () => {
+    const text = `# kind: Secret\n# stringData: {password: ${PASSWORD}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n`;
+    expect(holdsSecret(sealed(text))).toBe(false);
+    expect(sealed(text)).toContain('kind: ConfigMap');
+  });
 
   test('with a Secret keeps its objects, and loses values and comments', () => {
     const text = `# the old one was: ${PASSWORD}\napiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {password: ${PASSWORD}}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\n`;

@@ -7,7 +7,6 @@ import { digestOf, shortDigest } from '../../model/digest.ts';
 import { formatDuration } from '../../model/duration.ts';
 import type { Item } from '../../model/change.ts';
 import type { Json } from '../../model/json.ts';
-import type { Evidence } from '../../model/question.ts';
 import { resourceOf } from '../../model/kube-kinds.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { createObject } from '../../changes/index.ts';
@@ -17,7 +16,7 @@ import { chooseBackup, type Chosen, homesOf, type ScheduleHome } from './choose-
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
 import { outcomeOf } from './restore-outcome.ts';
 import { type RestoredClaim, restoredClaims, setsText } from './restored-claims.ts';
-import { survivorsOf } from './survivors.ts';
+import { survived, survivorsOf } from './survivors.ts';
 import {
   backupsIn,
   type BackupFacts,
@@ -317,7 +316,7 @@ function refusalOf(
   const survivors = seen.survivors.filter(
     ({ phase, claim }) => given.selector === undefined || (phase !== 'Bound' && isSelected(claim?.name)),
   );
-  if (survivors.length > 0) return survived(survivors, evidence);
+  if (survivors.length > 0) return survived(survivors, evidence, situation);
   const loose = seen.loose.filter(({ claim }) => given.selector === undefined || isSelected(claim.name));
   const open = [...loose.map(looseDoubt), ...guards].filter(({ guard }) => !isOverridden(guard, situation));
   if (open.length > 0)
@@ -346,17 +345,6 @@ function looseDoubt({ name, claim, disk }: Stray): Chosen['guards'][number] {
     guard: { name: 'survivor', object: name, evidence, overridable: true },
     because: `disk ${name} of claim ${claim.name} is there, made at ${disk.createTime}: it may have newer data than any backup`,
     next: ['make a PersistentVolume over it, then pv/rebind: docs/namespace-deleted.md, "Only the disks are left"'],
-  };
-}
-
-/** Better than any backup: nothing that was written since is missing. */
-function survived(survivors: readonly PvFacts[], evidence: Evidence): Planned {
-  const names = survivors.map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
-  return {
-    effect: 'blocked',
-    because: `${names.slice(0, 3).join(', ')} survive${names.length === 1 ? 's' : ''}`,
-    next: ['point the claims back at them (pv/rebind): no backup has what was written since'],
-    evidence: [evidence],
   };
 }
 

@@ -1,8 +1,10 @@
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { isNewer } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import type { Situation } from '../../model/action.ts';
+import type { Planned, Situation } from '../../model/action.ts';
 import { isDrctlError } from '../../model/errors.ts';
+import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 
@@ -26,6 +28,27 @@ export async function survivorsOf(
     // Velero leaves alone a claim that is there, and restores no data for it: first it is set aside
     return !newer || pv.phase === 'Bound';
   });
+}
+
+/** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
+export function survived(survivors: readonly PvFacts[], evidence: Evidence, { impactAt }: Situation): Planned {
+  const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
+  const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
+  const which = names.slice(0, 3).join(', ');
+  const said =
+    old.length > 0
+      ? {
+          because: `${which} survive${names.length === 1 ? 's' : ''}`,
+          next: ['point the claims back at them (pv/rebind): no backup has what was written since'],
+        }
+      : {
+          because: `${which} ${names.length === 1 ? 'was' : 'were'} made after the incident start, and Velero restores no data into a claim that is there`,
+          next: [
+            'see whether it has the old data: drctl volumes',
+            'if it is new, set it aside in a step before this one: pv/set-aside',
+          ],
+        };
+  return { effect: 'blocked', ...said, evidence: [evidence] };
 }
 
 const GONE: ReadonlySet<string> = new Set(['deleting', 'deleted']);

@@ -8,7 +8,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { madeBy, mayMakeClaims, remakersOf } from './claim-makers.ts';
-import { membersOf, setsWith } from './stateful-set-claims.ts';
+import { claimsOutside, membersOf, policyOf, setsWith } from './stateful-set-claims.ts';
 
 /**
  * A claim that was deleted has left its volume behind. Whatever makes the claim anew gets a new, empty volume, on which the
@@ -19,7 +19,9 @@ export const emptyVolumes: ConsequenceRule = {
   controller: 'whoever makes a claim anew',
   foresees: 'an application starts on new, empty volumes while the old ones wait for their claims',
   concerns: mayMakeClaims,
-  react({ was, is, follows }: ObjectEvent, view): Reaction[] {
+  react({ was, is, follows, orphans }: ObjectEvent, view): Reaction[] {
+    if (!is && was && isKind(was, 'apps', 'StatefulSet'))
+      return setMadeAnew({ was, ...(orphans && { orphans }) }, view);
     if (!is) return was && follows ? madeAnew(was, follows, view) : [];
     const made = madeBy({ ...(was && { was }), is }, view);
     const waiting = made ? waitingVolumes(is, view).filter(({ claim }) => made.has(claim)) : [];
@@ -69,6 +71,14 @@ function madeAnew(claim: Thing, because: ObjectEvent, view: ClusterView): Reacti
   if (!isKind(claim, '', 'PersistentVolumeClaim') || dataOf(claim, view) !== 'kept') return [];
   const through = `${nameOf(claim)} goes, and this makes it anew with a new, empty volume. Its old one is kept: pv/rebind gives it back`;
   return remakersOf(claim, because, view).map((maker) => empty(maker, through));
+}
+
+/** A set takes its claims along, and its deployer makes the set anew. */
+function setMadeAnew({ was, orphans }: ObjectEvent & { readonly was: Thing }, view: ClusterView): Reaction[] {
+  if (orphans === true || policyOf(was, 'whenDeleted') !== 'Delete') return [];
+  const claim = claimsOutside(was, 0, view).find((one) => dataOf(one, view) === 'kept');
+  const through = `${nameOf(was)} goes with its claims, and this makes it anew on new, empty volumes. The old ones are kept: pv/rebind gives them back`;
+  return claim ? remakersOf(was, {}, view).map((maker) => empty(maker, through)) : [];
 }
 
 function empty(thing: Thing, through: string): Reaction {

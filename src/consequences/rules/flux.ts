@@ -28,19 +28,19 @@ export const flux: ConsequenceRule = {
   controller: 'Flux kustomize-controller and helm-controller',
   foresees: 'a Kustomization or HelmRelease deletes what it deployed when it goes, or when its source is another one',
   concerns: (change) =>
-    mayStart(change) ||
-    (change.before !== null && (GROUPS.has(groupOf(change.object.apiVersion ?? '')) || VALUES.has(change.object.kind))),
+    mayStart(change) || GROUPS.has(groupOf(change.object.apiVersion ?? '')) || VALUES.has(change.object.kind),
   react(event, view) {
     const { was, is } = event;
     const started = STARTED.filter(([program]) => startedBy(event).includes(program));
     if (started.length > 0)
       return started.flatMap(([, group, kind]) => view.ofKind(group, kind).flatMap((one) => missedBy(one, view)));
-    if (was && VALUES.has(was.object.kind))
+    if (!was) return is ? afterMaking(is, view) : [];
+    if (VALUES.has(was.object.kind))
       return is && isDeepStrictEqual(fieldOf(was.object, 'data'), fieldOf(is.object, 'data'))
         ? []
         : readersOf(was, view).flatMap((one) => pruned(one, one, view));
-    const group = groupOf(was?.object.apiVersion ?? '');
-    if (!was || !GROUPS.has(group)) return [];
+    const group = groupOf(was.object.apiVersion);
+    if (!GROUPS.has(group)) return [];
     if (group === SOURCE)
       return is && (isOther(was, is) || isResumed(event))
         ? usersOf(was, view).flatMap((one) => pruned(one, one, view))
@@ -55,6 +55,29 @@ export const flux: ConsequenceRule = {
     return [...membersBack(is, view), ...missed, ...rolledOut(is, view)];
   },
 };
+
+/** A new HelmRelease upgrades a release that has outlived its object. New values change what those make who have waited for them. */
+function afterMaking(made: Thing, view: ClusterView): Reaction[] {
+  if (VALUES.has(made.object.kind))
+    return readersOf(made, view)
+      .filter(acts)
+      .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view));
+  return isKind(made, HELM, 'HelmRelease') && acts(made)
+    ? mayLose(made, 'it may upgrade a release that is still there', view)
+    : [];
+}
+
+/** What a deployer has made and whose disk would go too, where nobody can tell what it makes next. `why` says why, as a sentence. */
+function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
+  const through = `${nameOf(deployer)} may delete it: ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+  const lost = notKept(deployer, view)
+    .flatMap((one) => dataBelow(one, view))
+    .filter((one) => dataOf(one, view) === 'lost');
+  return [
+    ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
+    ...doubtElsewhere(deployer, why),
+  ];
+}
 
 /** A Kustomization writes its source over what people have changed meanwhile: fewer members, and their claims may go. */
 function membersBack(is: Thing, view: ClusterView): Reaction[] {
@@ -118,6 +141,10 @@ function isSuspended({ object }: Thing): boolean {
   return fieldOf(object, 'spec', 'suspend') === true;
 }
 
+function prunes(thing: Thing): boolean {
+  return acts(thing) && (isKind(thing, HELM, 'HelmRelease') || fieldOf(thing.object, 'spec', 'prune') === true);
+}
+
 /** Deletes what its source no longer holds, or, with `force`, what it cannot change. */
 function acts(thing: Thing): boolean {
   const may = ['prune', 'force'].some((field) => fieldOf(thing.object, 'spec', field) === true);
@@ -154,7 +181,9 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (isSuspended(is)) return [];
   const made = madeAnew(is, view);
   if (!acts(is)) return [...made, ...throughChildren(is, view)];
-  const what = 'deletes what it deployed that its source no longer holds';
+  const what = prunes(is)
+    ? 'deletes what it deployed that its source no longer holds'
+    : 'deletes and makes anew what it cannot change (force)';
   const own = notKept(was, view).map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const }));
   return [...made, ...own, ...doubtElsewhere(was, what), ...throughChildren(is, view)];
 }
@@ -169,17 +198,9 @@ function throughChildren(parent: Thing, view: ClusterView): Reaction[] {
   for (const one of found.values())
     for (const child of deployedBy(one, view).flatMap((made) => deployersBehind(made, view)))
       found.set(keyOf(child), child);
-  return [...found.values()].slice(1).flatMap((child) => {
-    const what = `${nameOf(parent)} may give it another source`;
-    const through = `${nameOf(parent)} may give ${nameOf(child)} another source, which then deletes it. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
-    const lost = notKept(child, view)
-      .flatMap((one) => dataBelow(one, view))
-      .filter((one) => dataOf(one, view) === 'lost');
-    return [
-      ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
-      ...doubtElsewhere(child, what),
-    ];
-  });
+  return [...found.values()]
+    .slice(1)
+    .flatMap((child) => mayLose(child, `${nameOf(parent)} may give it another source`, view));
 }
 
 /** The deployer that an object is, or those that read it. */
@@ -206,7 +227,7 @@ function madeAnew(is: Thing, view: ClusterView): Reaction[] {
 
 function deleted(was: Thing, view: ClusterView): Reaction[] {
   const policy = textAt(was.object, 'spec', 'deletionPolicy') ?? 'MirrorPrune';
-  if (policy === 'MirrorPrune' ? !acts(was) : policy === 'Orphan' || isSuspended(was)) return [];
+  if (policy === 'MirrorPrune' ? !prunes(was) : policy === 'Orphan' || isSuspended(was)) return [];
   const what = 'deletes what it deployed when it is deleted';
   return [
     ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),
@@ -234,15 +255,17 @@ export function deploysWith(thing: Thing): (one: Thing) => boolean {
   const entries = new Set(
     listAt(thing.object, 'status', 'inventory', 'entries').flatMap((one) => textAt(one, 'id') ?? []),
   );
-  const release = textAt(thing.object, 'spec', 'releaseName') ?? name;
+  const target = textAt(thing.object, 'spec', 'targetNamespace');
+  // fluxcd.io/flux/components/helm/helmreleases, "Release name"
+  const release = textAt(thing.object, 'spec', 'releaseName') ?? (target === undefined ? name : `${target}-${name}`);
   return ({ endpoint, object }) => {
     if (endpoint !== thing.endpoint) return false;
     const { labels = {}, annotations = {}, namespace: place = '' } = object.metadata;
     if (isKind(thing, HELM, 'HelmRelease'))
       return (
-        labels[`${HELM}/name`] === name ||
+        (labels[`${HELM}/name`] === name && (labels[`${HELM}/namespace`] ?? namespace) === namespace) ||
         (annotations['meta.helm.sh/release-name'] === release &&
-          place === (textAt(thing.object, 'spec', 'targetNamespace') ?? namespace))
+          (annotations['meta.helm.sh/release-namespace'] ?? place) === (target ?? namespace))
       );
     return (
       (labels[`${KUSTOMIZE}/name`] === name && labels[`${KUSTOMIZE}/namespace`] === namespace) ||
@@ -263,9 +286,15 @@ function readersOf({ endpoint, object: { kind, metadata } }: Thing, view: Cluste
   });
 }
 
+/** Also over a HelmChart, which is a source that reads another one. */
 function usersOf(source: Thing, view: ClusterView): Thing[] {
+  const charts = isKind(source, SOURCE, 'HelmChart') ? [] : readingFrom(source, view.ofKind(SOURCE, 'HelmChart'));
+  const deployers = [...view.ofKind(KUSTOMIZE, 'Kustomization'), ...view.ofKind(HELM, 'HelmRelease')];
+  return [source, ...charts].flatMap((one) => readingFrom(one, deployers));
+}
+
+function readingFrom(source: Thing, users: readonly Thing[]): Thing[] {
   const { name, namespace } = source.object.metadata;
-  const users = [...view.ofKind(KUSTOMIZE, 'Kustomization'), ...view.ofKind(HELM, 'HelmRelease')];
   return users.filter(({ endpoint, object }) => {
     const named =
       fieldOf(object, 'spec', 'sourceRef') ??

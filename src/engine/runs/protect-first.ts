@@ -93,22 +93,39 @@ function instanceOf(id: string, context: Pick<RunContext, 'environment' | 'plann
 
 /** Permissions are missing: protects what it may, after a yes to just that, and rests. */
 export async function protectOnly(
+  plan: Plan,
   steps: readonly PlannedStep[],
   missing: readonly MissingPermission[],
   context: RunContext,
 ): Promise<void> {
-  const ask = protectQuestion(steps, missing, context.target);
+  const left = stepsOf(plan).filter((one) => one.protects && one.effect !== 'satisfied' && !steps.includes(one));
+  const ask = protectQuestion(steps, left, missing, context.target);
   if (!(await context.asker.agrees(ask, 'nothing was done, and nothing is protected'))) return;
   await context.lease.hold();
   if (await protect(steps, context))
-    context.drain.start({ is: 'refused', because: `protected, not recovered: ${missingText(missing)}` });
+    context.drain.start({
+      is: 'refused',
+      because: `${left.length === 0 ? 'protected, not recovered:' : `NOT all is protected. ${leftText(left)} And`} ${missingText(missing)}`,
+    });
 }
 
-function protectQuestion(steps: readonly PlannedStep[], missing: readonly MissingPermission[], target: Target): Ask {
+function leftText(left: readonly PlannedStep[]): string {
+  return `Not done: ${left.map(({ title }) => `"${title}"`).join(', ')}.`;
+}
+
+function protectQuestion(
+  steps: readonly PlannedStep[],
+  left: readonly PlannedStep[],
+  missing: readonly MissingPermission[],
+  target: Target,
+): Ask {
   return {
     kind: 'protect',
     about: { protect: steps.map((step) => ({ id: step.id, items: step.items })) },
-    text: `This run can protect, not yet recover: ${missingText(missing)}. Protect the data on ${target.name} now?`,
+    text:
+      left.length === 0
+        ? `This run can protect, not yet recover: ${missingText(missing)}. Protect the data on ${target.name} now?`
+        : `This run can protect in part, not yet recover: ${missingText(missing)}. ${leftText(left)} Do the rest of the protection on ${target.name} now?`,
     card: {
       title: 'Protect now, recover later',
       where: [{ name: 'target', value: `${target.name} (${target.class})` }],
@@ -123,5 +140,5 @@ function protectQuestion(steps: readonly PlannedStep[], missing: readonly Missin
 }
 
 export function missingText(missing: readonly MissingPermission[]): string {
-  return `you may not do what later steps need: ${missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`).join('; ')}`;
+  return `you may not do what these steps need: ${missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`).join('; ')}`;
 }

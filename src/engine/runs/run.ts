@@ -91,7 +91,7 @@ export async function approve(
   request: DriveRequest & Pick<OpenRequest, 'reviewed'>,
 ): Promise<Ending | undefined> {
   const { missing, blocked } = lackingOf(plan, context, request);
-  if (missing.length > 0) await protectOnly(await protectionIn(plan, request), missing, context);
+  if (missing.length > 0) await protectOnly(plan, await protectionIn(plan, request), missing, context);
   else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked })) return undefined;
   return begunAtAll(context.recorder.state) ? endingNow(context, false) : endingUnapproved(context);
 }

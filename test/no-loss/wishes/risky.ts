@@ -64,6 +64,11 @@ export const RISKY = {
     where: { ...PRUNED, disks: 'Retain', ownersOfClaim: ['ConfigMap'] },
     ask: (seen, choose) => remove(choose(seen.owners().filter(isOurs)), choose),
   },
+  // the disks are kept, and Argo CD makes the set anew
+  'delete a set of kept disks that takes its claims along': {
+    where: { ...PRUNED, disks: 'Retain', whenDeleted: 'Delete' },
+    ask: (seen, choose) => remove(seen.get(SET), choose),
+  },
   'delete the owner of the set': {
     where: { ...BY_HAND, whenDeleted: 'Delete', ownersOfSet: ['Database', 'Tenant'] },
     ask: (seen, choose) => remove(choose(seen.owners().filter(({ metadata }) => metadata.name?.startsWith('db-'))), choose), // prettier-ignore
