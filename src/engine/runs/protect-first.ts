@@ -80,6 +80,14 @@ export async function protect(steps: readonly PlannedStep[], context: RunContext
 
 /** Asks about each blocked step now, before anything is stopped for a run that might not finish. False: the run drains. */
 export async function clearBlocked(steps: readonly PlannedStep[], context: RunContext): Promise<boolean> {
+  const left = steps.filter(({ protects }) => protects);
+  // the run may rest at the first of them, and its end names only that one
+  if (left.length > 1)
+    context.host.tell({
+      code: 'warning',
+      level: 'warning',
+      data: { because: `NOT all is protected. ${leftText(left)}` },
+    });
   for (const instance of steps.flatMap((step) => instanceOf(step.id, context)))
     if (!(await unblock(instance, context))) return false;
   return true;
