@@ -35,7 +35,7 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   if (first !== undefined) {
     const blind = seen.hidden.get('velero.io/Backup');
     if (blind !== undefined) return { isCopied: true, isSafe: false, text: `Whether a backup has them, ${blind}.` };
-    const some = absent.length < claims.length ? `${absent.length} of them ${absent.length === 1 ? 'has' : 'have'} no copy: ${namesOf(absent)}. ` : ''; // prettier-ignore
+    const some = absent.length < claims.length ? `${absent.length} of them ${absent.length === 1 ? 'has' : 'have'} no copy: ${namesOf(absent)}. ` : claims.length > 1 ? 'None of them has a copy. ' : ''; // prettier-ignore
     return { isCopied: false, isSafe: false, text: `${some}${whyNot(first, seen)}` };
   }
   if (!oldest) return { isCopied: true, isSafe: true, text: '' };

@@ -33,6 +33,17 @@ export function loosen(thing: Thing): string {
   return commandLine(['kubectl', 'patch', ...wordsOf(thing), '--type=json', '-p', NO_OWNER]);
 }
 
+const DEPLOYERS = new Set([
+  'argoproj.io/Application',
+  'kustomize.toolkit.fluxcd.io/Kustomization',
+  'helm.toolkit.fluxcd.io/HelmRelease',
+]);
+
+/** It takes along what it deployed by a finalizer, so `letGo` ends that. */
+export function isDeployer({ object }: Thing): boolean {
+  return DEPLOYERS.has(`${groupOf(object.apiVersion)}/${object.kind}`);
+}
+
 /** What is being deleted is gone at once, and leaves alone what its finalizer was to delete. */
 export function letGo(thing: Thing): string {
   return commandLine(['kubectl', 'patch', ...wordsOf(thing), '--type=merge', '-p', NO_FINALIZER]);

@@ -6,9 +6,8 @@ import { pruningOf } from '../consequences/rules/argocd-applications.ts';
 import { isKept, managedBy } from '../consequences/rules/argocd-resources.ts';
 import { isKind, nameOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
-import { groupOf } from '../model/object-ref.ts';
 import { besideGuard, guardIn } from './guarded.ts';
-import { letGo, loosen, showOf, spareFromFlux, spareFromPrune } from './mends.ts';
+import { isDeployer, letGo, loosen, showOf, spareFromFlux, spareFromPrune } from './mends.ts';
 import { isOwnerless } from './ownerless.ts';
 
 /** A deletion that has begun, and that only the guard refuses. Argo CD, Flux and Kubernetes try again until it succeeds. */
@@ -25,9 +24,6 @@ export interface Postponed {
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 
-/** These take along what they deployed by a finalizer. Without that they go and leave it. */
-const DEPLOYERS = new Set(['argoproj.io/Application', 'kustomize.toolkit.fluxcd.io/Kustomization', 'helm.toolkit.fluxcd.io/HelmRelease']); // prettier-ignore
-
 /** What would go without the guard, less what goes in spite of it: of that the rule `leaving` tells. */
 export function postponedIn(view: ClusterView): Postponed[] {
   const isGuarded = guardIn(view, 'perhaps');
@@ -39,7 +35,6 @@ export function postponedIn(view: ClusterView): Postponed[] {
     .map((cause) => {
       const now = new Set(goneWith(cause, view, guarded));
       const takes = goneWith(cause, view, CONSEQUENCE_RULES).filter((one) => !now.has(one));
-      const isDeployer = DEPLOYERS.has(`${groupOf(cause.object.apiVersion)}/${cause.object.kind}`);
       // what refuses may be a namespace on the way, and not the claim itself
       const owned = allGoneWith(cause, view, CONSEQUENCE_RULES).filter(
         (one) =>
@@ -47,7 +42,7 @@ export function postponedIn(view: ClusterView): Postponed[] {
           one.object.metadata.ownerReferences !== undefined &&
           !isLeaving(one),
       );
-      return { by: `${nameOf(cause)} is being deleted`, check: showOf(cause), fix: isDeployer ? [letGo(cause)] : owned.map(loosen), takes }; // prettier-ignore
+      return { by: `${nameOf(cause)} is being deleted`, check: showOf(cause), fix: isDeployer(cause) ? [letGo(cause)] : owned.map(loosen), takes }; // prettier-ignore
     });
   const refused = [...prunesIn(view), ...failedPrunesIn(view), ...ownerlessIn(view)]
     .filter(({ thing }) => isGuarded(thing))

@@ -67,6 +67,35 @@ describe('a deletion that has begun and waits', () => {
     ])
       expect((await weaknessesIn(...objects)).map(({ id }) => id)).toContain('leaving shop');
   });
+
+  it('of an Application can still be ended, from the top, and is not called that of the claim', async () => {
+    const app = (name: string, resource: Record<string, string>) =>
+      leaving(
+        make(`argoproj.io/v1alpha1 Application argocd/${name}`, {
+          finalizers: ['resources-finalizer.argocd.argoproj.io'],
+          status: { resources: [resource] },
+        }),
+      );
+    const child = app('child', { version: 'v1', kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data' });
+    const root = app('root', {
+      group: 'argoproj.io',
+      version: 'v1alpha1',
+      kind: 'Application',
+      namespace: 'argocd',
+      name: 'child',
+    });
+    const found = (await weaknessesIn(child, root, ...claimed('data', 'Delete'))).find(
+      ({ id }) => id === 'leaving shop',
+    );
+    expect(found).toMatchObject({
+      text: expect.stringContaining('goes as soon as a deletion goes on'),
+      fix: [
+        expect.stringContaining('patch pv'),
+        expect.stringContaining('argocd root'),
+        expect.stringContaining('argocd child'),
+      ],
+    });
+  });
 });
 
 describe('what Kubernetes refuses to delete (drctl run guard)', () => {

@@ -39,7 +39,7 @@ export const POLICY: readonly KubeObject[] = [
       validations: [
         {
           expression: 'namespaceObject != null && has(namespaceObject.metadata.deletionTimestamp)',
-          messageExpression: `'it is guarded. If it is really to go: kubectl label ' + request.resource.resource + ' ' + oldObject.metadata.name + (request.namespace == '' || request.resource.resource == 'namespaces' ? '' : ' -n ' + request.namespace) + ' ${GUARDED}-'`,
+          messageExpression: `'it is guarded. If it is really to go: kubectl label ' + request.resource.resource + (request.resource.group == '' ? '' : '.' + request.resource.group) + ' ' + oldObject.metadata.name + (request.namespace == '' || request.resource.resource == 'namespaces' ? '' : ' -n ' + request.namespace) + ' ${GUARDED}-'`,
           reason: 'Forbidden',
         },
       ],

@@ -7,7 +7,7 @@ import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
 import { judged } from '../judged.ts';
 import { besideGuard, guardIn } from '../guarded.ts';
-import { keepDiskOf } from '../mends.ts';
+import { isDeployer, keepDiskOf, letGo, showOf } from '../mends.ts';
 import type { AuditRule } from '../rule.ts';
 import type { Seen } from '../seen.ts';
 
@@ -31,12 +31,7 @@ export const leavings: AuditRule = {
     const claims = new Set(going.map(({ claim }) => claim.object));
     return [
       ...[...Map.groupBy(going, ({ claim }) => claim.object.metadata.namespace ?? '')].map(([namespace, all]) =>
-        weaknessOf(
-          namespace,
-          [...new Map(all.map(({ claim }) => [claim.object, claim])).values()],
-          [...new Set(all.map(({ cause }) => `${nameOf(cause)} is being deleted`))],
-          seen,
-        ),
+        weaknessOf(namespace, all, seen),
       ),
       ...leaving
         .filter((one) => isKind(one, '', 'PersistentVolume') && !claims.has(claimOf(one, seen)?.object ?? one.object))
@@ -60,13 +55,25 @@ function claimOf(volume: Thing, { view }: Seen): Thing | undefined {
   return view.withUid(textAt(volume.object, 'spec', 'claimRef', 'uid') ?? '');
 }
 
-const NO_WAY_BACK = 'nothing ends a deletion that has begun. Once the claims are gone, drctl run namespace-deleted gives new claims their old volumes'; // prettier-ignore
+const NO_WAY_BACK = 'Kubernetes does not take a deletion back. Once the claims are gone, drctl run namespace-deleted gives new claims their old volumes'; // prettier-ignore
 
-function weaknessOf(namespace: string, claims: readonly Thing[], by: readonly string[], seen: Seen): Weakness {
+interface Going {
+  readonly cause: Thing;
+  readonly claim: Thing;
+}
+
+function weaknessOf(namespace: string, going: readonly Going[], seen: Seen): Weakness {
+  const claims = [...new Map(going.map(({ claim }) => [claim.object, claim])).values()];
+  const causes = [...new Set(going.map(({ cause }) => cause))];
+  const [first] = causes;
+  const hasBegun = claims.some(({ object }) => object.metadata.deletionTimestamp !== undefined);
   const lost = claims.filter((claim) => dataOf(claim, seen.view) === 'lost');
   const copies = judged(lost, seen);
   const names = claims.map(({ object }) => object.metadata.name).join(', ');
   const [are, go] = claims.length === 1 ? ['is', 'It goes'] : ['are', 'They go'];
+  const how = hasBegun
+    ? `${are} being deleted already: ${names}. ${go} once no pod uses ${claims.length === 1 ? 'it' : 'them'}, at the latest when the pods start again.`
+    : `${claims.length === 1 ? 'goes' : 'go'} as soon as a deletion goes on that has begun, and waits: ${names}.`;
   const disks =
     lost.length === 0
       ? 'The disks stay, and what runs on them waits for new claims, or starts again on empty ones.'
@@ -75,11 +82,18 @@ function weaknessOf(namespace: string, claims: readonly Thing[], by: readonly st
     id: `leaving ${namespace}`,
     namespace,
     severity: lost.length > 0 && !copies.isCopied ? 'data' : 'warning',
-    text: `${counted(claims.length, 'claim')} of ${namespace} ${are} being deleted already: ${names}. ${go} once no pod uses ${claims.length === 1 ? 'it' : 'them'}, at the latest when the pods start again. ${disks}`,
-    by,
-    check: `kubectl get pvc -n ${namespace}`,
-    fix: [...lost.map(keepDiskOf), NO_WAY_BACK],
+    text: `${counted(claims.length, 'claim')} of ${namespace} ${how} ${disks}`,
+    by: causes.map((cause) => `${nameOf(cause)} is being deleted`),
+    check: hasBegun || !first ? `kubectl get pvc -n ${namespace}` : showOf(first),
+    fix: [...lost.map(keepDiskOf), ...endingOf(causes, seen), ...(causes.every(isDeployer) ? [] : [NO_WAY_BACK])],
   };
+}
+
+/** A deployer without its finalizer goes, and leaves what it has not deleted yet. The one above comes first: it may wait for the one below. */
+function endingOf(causes: readonly Thing[], { view }: Seen): string[] {
+  const reach = (cause: Thing): number => whatIf({ was: cause }, view, CONSEQUENCE_RULES).length;
+  const deployers = causes.filter(isDeployer).toSorted((a, b) => reach(b) - reach(a));
+  return deployers.map(letGo);
 }
 
 /** Its claim stays, and keeps it for now (fact 43). */
