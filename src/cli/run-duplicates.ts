@@ -67,16 +67,21 @@ async function rootsOf(paths: readonly string[], roots: readonly string[]): Prom
 function exitCodeFor(report: DuplicatesReport, strict: boolean): number {
   const counted = report.duplicates.filter((one) => !one.passes && (strict || one.certainty === 'duplicate'));
   // An Application with another source or destination may delete what it deployed (fact 58): under --strict that fails.
-  const {
-    moved = [],
-    applications = [],
-    pruned = [],
-    ownerless = [],
-    templates = [],
-    unfetched = [],
-  } = report.changes ?? {};
-  const deleted = pruned.filter(({ guard }) => guard === undefined);
-  const changed = strict ? [moved, applications, deleted, ownerless, templates, unfetched].flat().length : 0;
+  const changed = strict && report.changes ? toAgreeIn(report.changes) : 0;
   if (counted.length + changed > 0) return EXIT_CODES.failed.code;
   return report.unreadable.some((one) => !one.passes) ? EXIT_CODES.usage.code : EXIT_CODES.done.code;
+}
+
+function toAgreeIn({
+  moved,
+  applications,
+  pruned,
+  ownerless,
+  templates,
+  unfetched,
+  mended,
+  waiting,
+}: NonNullable<DuplicatesReport['changes']>): number {
+  const deleted = pruned.filter(({ guard }) => guard === undefined);
+  return [moved, applications, deleted, ownerless, templates, unfetched, mended, waiting].flat().length;
 }

@@ -238,5 +238,7 @@ function consequenceOf(
   }
   // of copies it does not matter which one stays, but an ApplicationSet also becomes the owner
   const isMade = isApplication(collision) && collision.manifests.some(isOfSet);
-  return nature === 'copy' && loss !== '' && !isMade ? loss : `${appliedTwice(collision)} ${loss}`.trimEnd();
+  return nature === 'copy' && loss !== '' && !isMade && !isRefused(collision)
+    ? loss
+    : `${appliedTwice(collision)} ${loss}`.trimEnd();
 }

@@ -10,7 +10,7 @@ export function isToolJson(file: string, text: string): boolean {
 
 /**
  * Tells the files in folders that begin with a dot (`.vscode`, `.github`, `.archive`), below what drctl was asked to read. They belong to tools,
- * unless a kustomization or something that deploys their folder names them.
+ * unless a kustomization outside of them, or something that deploys their folder names them.
  */
 export function toolFilesAmong(
   given: readonly string[],
@@ -21,7 +21,13 @@ export function toolFilesAmong(
     given.every(
       (path) => file !== path && HIDDEN.test(isWithin(file, path) ? file.slice(path === '.' ? 0 : path.length) : file),
     );
-  const named = new Set([...kustomizations].flatMap((one) => [...one.resources, ...one.components, ...one.parts]));
+  const byFolder = new Map([...kustomizations].map((one) => [one.folder, one]));
+  const named = new Set([...byFolder.values()].flatMap(({ file, folder }) => (isHidden(file) ? [] : [folder])));
+  // a Set gives what is added while it is read
+  for (const path of named) {
+    const one = byFolder.get(path);
+    for (const next of one ? [one.file, ...one.resources, ...one.components, ...one.parts] : []) named.add(next);
+  }
   const deployed = manifests.flatMap(deploymentsOf).map(({ path }) => normalize(`/${path}`));
   return (file) => {
     if (!isHidden(file) || named.has(normalize(file))) return false;

@@ -1,9 +1,8 @@
-import { join } from 'node:path/posix';
 import { applicationTargetOf, sourcesText, type ApplicationTarget } from '../duplicates/application.ts';
 import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
-import { dataKindsIn, installedAmong } from '../duplicates/chart-folders.ts';
+import { installedAmong } from '../duplicates/chart-folders.ts';
 import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
 import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
 import { hasPlainName, homeFolder, homeOf, type Surroundings } from '../duplicates/identity.ts';
@@ -28,6 +27,7 @@ import { isManaged } from '../duplicates/rivals.ts';
 import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
+import { fewerIn, goneTemplates, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
 export interface RedirectedApplication extends Move {
@@ -59,6 +59,10 @@ export interface ManifestChanges {
   readonly templates: readonly string[];
   /** Charts and remote bases that fewer kustomizations name than before. What they made was never seen. */
   readonly unfetched: readonly string[];
+  /** Owners that can be built again. What left their folders before the earlier revision is not known here. */
+  readonly mended: readonly string[];
+  /** What holds data and whose file is gone, below an owner that cannot sync. Its own owner may well go on. */
+  readonly waiting: readonly Manifest[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -114,6 +118,8 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
       (one) => !isManaged(one.owner) && !isPrunable(one) && !unused.has(one) && takenFrom(one) !== undefined,
     ),
     templates: await goneTemplates(earlier, later),
+    mended: mendedIn(earlier, later),
+    waiting: gone.filter((one) => isStuck(one) && !files.has(one.file) && takenFrom(one) !== undefined),
     unfetched: fewerIn(earlier.fetched, later.fetched),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
@@ -206,27 +212,6 @@ function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
   return new Set(
     begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
   );
-}
-
-function fewerIn(before: readonly string[], after: readonly string[]): string[] {
-  const left = Map.groupBy(after, (one) => one);
-  return [...Map.groupBy(before, (one) => one)].flatMap(([one, all]) =>
-    all.length > (left.get(one)?.length ?? 0) ? [one] : [],
-  );
-}
-
-/** Those without an expression are objects, and judged as such. */
-async function goneTemplates(before: Scan, after: Scan): Promise<string[]> {
-  const left = new Set(after.files.map(({ shown }) => shown));
-  const folders = before.unrendered.map(({ folder }) => join(folder, 'templates/'));
-  const gone = before.files.filter(({ shown }) => !left.has(shown) && folders.some((one) => shown.startsWith(one)));
-  const found: string[] = [];
-  for (const { shown } of gone) {
-    const text = await before.reread(shown).catch(() => '');
-    const kinds = text.includes('{{') ? dataKindsIn(text) : [];
-    if (kinds.length > 0) found.push(`${shown} (${kinds.join(', ')})`);
-  }
-  return found;
 }
 
 /** What they make is not known here. */
@@ -338,15 +323,15 @@ function leavingObjects(
   after: Scan,
   surroundings: Surroundings,
 ): Leaving[] {
+  // one Application has one cluster, whatever its folder is called
+  const keyOf = (one: Manifest): string => identityKey(one, surroundings).split('\0').slice(-4).join('\0');
   return applications
     .filter((one) => one.redirection.path)
     .flatMap(({ was, is, after: { name } }) => {
-      const stays = new Set(
-        after.manifests.filter((one) => isInSource(one.file, is)).map((one) => identityKey(one, surroundings)),
-      );
+      const stays = new Set(after.manifests.filter((one) => isInSource(one.file, is)).map((one) => keyOf(one)));
       const because = `Application ${name} no longer reads ${sourcesText(was)}`;
       return before.manifests
-        .filter((one) => isInSource(one.file, was) && !stays.has(identityKey(one, surroundings)))
+        .filter((one) => isInSource(one.file, was) && !stays.has(keyOf(one)))
         .map((manifest) => ({ manifest, because }));
     });
 }

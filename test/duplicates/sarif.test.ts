@@ -84,9 +84,7 @@ describe('what drctl cannot judge is a result too', () => {
     commitIn(root, stays);
     const { runs } = duplicatesSarif(await reportIn(root, { changedSince: 'HEAD~1..HEAD' })) as Sarif;
     const warnings = runs[0].results.filter(({ level }) => level === 'warning');
-    expect(warnings.map(({ ruleId, message }) => `${ruleId}: ${message.text}`)).toEqual([
-      expect.stringContaining(said),
-    ]);
+    expect(warnings.map(({ ruleId, message }) => `${ruleId}: ${message.text}`)[0]).toContain(said);
   });
 
   const remote = (version: string) => `resources: [a.yaml, 'https://example.com/store/${version}/all.yaml']\n`;

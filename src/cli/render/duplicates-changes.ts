@@ -35,6 +35,8 @@ export function changesJson(changes: Changes): unknown {
         ...changes.ownerless.map(label),
         ...changes.templates,
         ...changes.unfetched,
+        ...changes.mended,
+        ...changes.waiting.map(label),
       ]),
     ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
@@ -91,14 +93,8 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
 }
 
 /** What a change may do beside what it is known to delete. Every format says these: silence would read as "nothing is deleted". */
-export function notJudgedTexts({
-  stuck,
-  revised,
-  renamedReleases,
-  ownerless,
-  templates,
-  unfetched,
-}: Changes): string[] {
+export function notJudgedTexts(changes: Changes): string[] {
+  const { stuck, revised, renamedReleases, ownerless, templates, unfetched, mended, waiting } = changes;
   return [
     ...(stuck.length === 0 ? [] : [stuckText(stuck)]),
     ...(revised.length === 0 ? [] : [revisedText(revised)]),
@@ -106,7 +102,17 @@ export function notJudgedTexts({
     ...(ownerless.length === 0 ? [] : [ownerlessText(ownerless)]),
     ...(templates.length === 0 ? [] : [templatesText(templates)]),
     ...(unfetched.length === 0 ? [] : [unfetchedText(unfetched)]),
+    ...(mended.length === 0 ? [] : [mendedText(mended)]),
+    ...(waiting.length === 0 ? [] : [waitingText(waiting)]),
   ];
+}
+
+function mendedText(owners: readonly string[]): string {
+  return `NOT JUDGED: ${listed(owners)} could not sync before, and can now. That also deletes what has left since the last good sync. To see it, give --changed-since a commit from before the break.`;
+}
+
+function waitingText(gone: readonly Manifest[]): string {
+  return `NOT JUDGED: gone from the repository: ${listed(gone.map(label))}. An owner above it cannot sync. It is deleted, with its data, as soon as its own deployer syncs, and that may be at once.`;
 }
 
 function unfetchedText(gone: readonly string[]): string {
@@ -118,7 +124,7 @@ function templatesText(gone: readonly string[]): string {
 }
 
 function stuckText(owners: readonly string[]): string {
-  return `${listed(owners)} cannot sync: a file or folder is not there, or not readable. Until it is mended, nothing of this is updated or deleted.`;
+  return `${listed(owners)} cannot sync: a file or folder is not there, or not readable. Until it is mended, it updates and deletes nothing. What it has deployed goes on by itself.`;
 }
 
 function revisedText(readers: readonly string[]): string {

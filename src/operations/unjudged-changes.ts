@@ -1,0 +1,35 @@
+import { join } from 'node:path/posix';
+import { dataKindsIn } from '../duplicates/chart-folders.ts';
+import { deploymentsOf } from '../duplicates/deployments.ts';
+import { readFrom } from '../duplicates/place.ts';
+import type { Scan } from './scan-manifests.ts';
+
+/** Owners that could not be built before, and can now. They do at once all that has been committed since their last sync. */
+export function mendedIn(before: Scan, after: Scan): string[] {
+  const mended = after.manifests
+    .flatMap(deploymentsOf)
+    .filter((one) => before.stuck.has(readFrom(one)) && !after.stuck.has(readFrom(one)));
+  return [...new Set(mended.flatMap(({ owner }) => (owner.deletes ? owner.label : [])))];
+}
+
+/** Those of which there are fewer than before. */
+export function fewerIn(before: readonly string[], after: readonly string[]): string[] {
+  const left = Map.groupBy(after, (one) => one);
+  return [...Map.groupBy(before, (one) => one)].flatMap(([one, all]) =>
+    all.length > (left.get(one)?.length ?? 0) ? [one] : [],
+  );
+}
+
+/** Templates of charts that made data, and are gone. Those without an expression are objects, and judged as such. */
+export async function goneTemplates(before: Scan, after: Scan): Promise<string[]> {
+  const left = new Set(after.files.map(({ shown }) => shown));
+  const folders = before.unrendered.map(({ folder }) => join(folder, 'templates/'));
+  const gone = before.files.filter(({ shown }) => !left.has(shown) && folders.some((one) => shown.startsWith(one)));
+  const found: string[] = [];
+  for (const { shown } of gone) {
+    const text = await before.reread(shown).catch(() => '');
+    const kinds = text.includes('{{') ? dataKindsIn(text) : [];
+    if (kinds.length > 0) found.push(`${shown} (${kinds.join(', ')})`);
+  }
+  return found;
+}

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import {
+  application,
+  changesOf,
+  commitIn,
+  type Files,
+  flux,
+  folderOf,
+  manifest,
+  reportIn,
+  reportOf,
+} from './folder.ts';
+
+const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
+const other = manifest('v1', 'ConfigMap', 'a', 'shop');
+const list = (...files: string[]) => `resources: [${files.join(', ')}]\n`;
+
+async function between(before: Files, after: Files) {
+  const root = folderOf({});
+  for (const files of [before, after]) commitIn(root, files);
+  return (await reportIn(root, { changedSince: 'HEAD~1..HEAD' })).changes;
+}
+
+it('a deletion in two commits, of which the first breaks the build, is named in both', async () => {
+  const broken = { 'k.yaml': flux('k', './k'), 'k/a.yaml': other, 'k/kustomization.yaml': list('a.yaml', 'pvc.yaml') };
+  expect(await between({ ...broken, 'k/pvc.yaml': claim }, broken)).toMatchObject({
+    pruned: [],
+    waiting: [{ name: 'data' }],
+  });
+  const mended = { ...broken, 'k/kustomization.yaml': list('a.yaml') };
+  expect(await between(broken, mended)).toMatchObject({ mended: ['Kustomization flux-system/k'] });
+});
+
+it('a Kustomization goes on deleting while the one above it cannot sync', async () => {
+  const root = {
+    'top/sync.yaml': flux('flux-system', './top'),
+    'top/kustomization.yaml': list('sync.yaml', 'apps.yaml'),
+    'apps/a.yaml': other,
+  };
+  const before = { ...root, 'top/apps.yaml': flux('apps', './apps'), 'apps/pvc.yaml': claim };
+  expect(await between(before, root)).toMatchObject({ waiting: [{ name: 'data' }] });
+});
+
+it('an Application loses nothing when the folder of its cluster gets another name', async () => {
+  const at = (folder: string) => ({ 'apps/shop.yaml': application('shop', folder), [`${folder}/pvc.yaml`]: claim });
+  expect(await changesOf(at('clusters/home/shop'), at('clusters/lab/shop'))).toEqual(['redirects shop']);
+});
+
+it.each([
+  [list('a.yaml'), 0],
+  [list('a.yaml', '.archive/old'), 1],
+])('a broken file in an archive counts only where %j leads to it: %i', async (top, count) => {
+  const archive = { '.archive/old/kustomization.yaml': list('b.yaml'), '.archive/old/b.yaml': 'a: [' };
+  expect((await reportOf({ ...archive, 'a.yaml': other, 'kustomization.yaml': top })).unreadable).toHaveLength(count);
+});
