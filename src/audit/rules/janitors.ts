@@ -1,5 +1,6 @@
 import { nameOf, type Thing } from '../../consequences/thing.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { resourceOf } from '../../model/kube-kinds.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { AuditRule } from '../rule.ts';
 
@@ -173,5 +174,5 @@ const DELETING = ['DeletingPolicy', 'NamespacedDeletingPolicy'];
 function constrainsData({ object }: Thing): boolean {
   return listAt(object, 'spec', 'matchConstraints', 'resourceRules')
     .flatMap((rule) => textsAt(rule, 'resources'))
-    .some((resource) => HOLDS_DATA.test(resource) || ['*', 'volumesnapshots'].includes(resource));
+    .some((resource) => HOLDS_DATA.test(resource) || ['*', resourceOf('VolumeSnapshot')].includes(resource));
 }
