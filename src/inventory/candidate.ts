@@ -38,7 +38,7 @@ export interface Candidate {
 }
 
 /** Whether a person means this one: by EC2 id, by handle or name of its PersistentVolume, or by the snapshot that it was made from. */
-export function isNamed(candidate: Candidate, chosen: string | undefined): boolean {
+export function isNamed(candidate: Pick<Candidate, 'pv' | 'cloud'>, chosen: string | undefined): boolean {
   return (
     chosen !== undefined &&
     [candidate.pv?.name, candidate.pv?.handle, candidate.cloud?.id, candidate.cloud?.snapshotId].includes(chosen)

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { tagResource } from '../../changes/index.ts';
+import { isNamed } from '../../inventory/candidate.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { type Disk, disksIn } from '../../inventory/disks.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -26,7 +27,7 @@ type Input = z.infer<typeof input>;
 /**
  * The tags of the driver name the claim that a disk was made for, and drctl never changes them. Once the cluster is lost, they are all that is
  * left: they would lead a claim that was moved to its earlier disk. So a disk that a person gave to another claim gets tags that say so.
- * Nobody has vouched for other claims: one that is on a wrong disk must not look right afterwards.
+ * No other disk gets them: a claim that is on a wrong disk must not look right afterwards.
  */
 export const ebsNoteClaim = defineAction<ReadWorld, Input, readonly Disk[]>({
   name: 'ebs/note-claim',
@@ -43,7 +44,8 @@ export const ebsNoteClaim = defineAction<ReadWorld, Input, readonly Disk[]>({
 
 async function observe({ namespace, claims = [] }: Input, world: ReadWorld, situation: Situation): Promise<Disk[]> {
   const { endpoint, cluster, choices } = situation;
-  const names = new Set([...claims, ...Object.keys(choicesIn(namespace, choices))]);
+  const chosen = new Map(Object.entries(choicesIn(namespace, choices)));
+  const names = new Set([...claims, ...chosen.keys()]);
   if (names.size === 0) return [];
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const bound = pvs.filter(({ phase, claim }) => phase === 'Bound' && claim?.namespace === namespace && names.has(claim.name)); // prettier-ignore
@@ -54,7 +56,9 @@ async function observe({ namespace, claims = [] }: Input, world: ReadWorld, situ
     const over = new Map(bound.map((pv) => [ec2VolumeIdOf(pv.handle), pv]));
     return disks.flatMap((disk) => {
       const pv = over.get(disk.volume.id);
-      return pv ? { ...disk, pv } : [];
+      const choice = chosen.get(pv?.claim?.name ?? '');
+      // a choice is not yet a move: the step that moves the claim may have been skipped or undone
+      return pv && (choice === undefined || isNamed({ pv, cloud: disk.volume }, choice)) ? { ...disk, pv } : [];
     });
   } catch (error) {
     if (isDrctlError(error, 'NotConfigured')) return [];

@@ -25,10 +25,18 @@ it.each([
 
 it.each([
   ['that nobody chose: a claim on a wrong disk must not look right', () => plan(earlier, {})],
+  ['that the claim is on, where a person chose another disk', () => plan(earlier, { 'shop/files': 'vol-1' })],
+  ['that the claim is on, where a person chose another volume', () => plan(earlier, { 'shop/files': 'pv-1' })],
+  ['that the claim is on, where a person chose a snapshot', () => plan(earlier, { 'shop/files': 'snap-1' })],
+  ['that a person chose for another claim', () => plan(earlier, { 'shop/files': 'vol-1', 'shop/logs': 'vol-0' })],
   ['that the claim is not on yet', () => plan(earlier, undefined, 'Released')],
   ['that was made for the claim', () => plan(ec2VolumeFor('vol-0', 'files'))],
   ['that has the note', () => plan(tagged(NOTE))],
   ['of which nobody can tell the cluster', () => plan(tagged({ KubernetesCluster: 'a', 'eks:eks-cluster-name': 'b' }))],
 ])('leaves alone a disk %s', async (_what, planned) => {
   expect((await planned()).effect).toBe('satisfied');
+});
+
+it('knows a chosen disk by the name of its PersistentVolume too', async () => {
+  expect(changesIn(await plan(earlier, { 'shop/files': 'pv-0' }))).toHaveLength(1);
 });
