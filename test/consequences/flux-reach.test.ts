@@ -106,3 +106,28 @@ test('a Kustomization that forces and does not prune leaves its objects when it 
   const forcing = kustomization('bank', { prune: false, force: true });
   expect(after([forcing, ...claimed('orders', 'Delete', of('bank'))], deleting(forcing))).toEqual([]);
 });
+
+test.each<[string, JsonObject]>([
+  ['flux-system_values__ConfigMap', { valuesFrom: [{ kind: 'ConfigMap', name: 'values' }] }],
+  ['flux-system_values__Secret', { valuesFrom: [{ kind: 'Secret', name: 'values' }] }],
+  [
+    'flux-system_charts_source.toolkit.fluxcd.io_HelmRepository',
+    { chart: { spec: { sourceRef: { kind: 'HelmRepository', name: 'charts' } } } },
+  ],
+])('a parent that goes on may rewrite %s, which a release of somebody else reads', (id, spec) => {
+  const HELM = 'helm.toolkit.fluxcd.io';
+  const release = make(`${HELM}/v2 HelmRelease flux-system/db`, { spec });
+  const orders = claimed('orders', 'Delete', {
+    labels: { [`${HELM}/name`]: 'db', [`${HELM}/namespace`]: 'flux-system' },
+  });
+  const follows = (listed: string) => {
+    const root = kustomization(
+      'root',
+      { suspend: true, prune: false },
+      { status: { inventory: { entries: [{ id: listed }] } } },
+    );
+    return after([root, release, ...orders], patching(root, RESUME));
+  };
+  expect(follows(id)).toEqual([ASKS]);
+  expect(follows(id.replace('flux-system', 'wiki'))).toEqual([]);
+});

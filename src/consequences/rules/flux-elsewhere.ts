@@ -12,16 +12,21 @@ const HOLDERS = new Set(['Namespace', 'Kustomization', 'HelmRelease']);
 export function doubtElsewhere(deployer: Thing, what: string): Reaction[] {
   const { endpoint, object } = deployer;
   if (fieldOf(object, 'spec', 'kubeConfig') === undefined) return [];
-  const entries = listAt(object, 'status', 'inventory', 'entries').map((one): Thing => {
-    const [namespace = '', name = '', group = '', kind = ''] = (textAt(one, 'id') ?? '').split('_');
-    const metadata = { name: `${name} of another cluster`, ...(namespace !== '' && { namespace }) };
-    return { endpoint, object: { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind, metadata } };
-  });
-  const any = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: '* of another cluster' } };
+  const entries = inventoryOf(deployer, ' of another cluster');
+  const unnamed = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: '* of another cluster' } };
   const thing =
     entries.length === 0
-      ? { endpoint, object: any }
+      ? { endpoint, object: unnamed }
       : (entries.find(isData) ?? entries.find((one) => HOLDERS.has(one.object.kind) || mayTakeAlong(one.object)));
   const through = `${nameOf(deployer)} deploys to another cluster, and ${what}. drctl cannot see the disks there`;
   return thing ? [{ thing, through, data: 'unknown', may: true }] : [];
+}
+
+/** What a Kustomization says that it has deployed, by kind and name only. Flux writes each as `namespace_name_group_kind`. */
+export function inventoryOf({ endpoint, object }: Thing, suffix = ''): Thing[] {
+  return listAt(object, 'status', 'inventory', 'entries').map((one) => {
+    const [namespace = '', name = '', group = '', kind = ''] = (textAt(one, 'id') ?? '').split('_');
+    const metadata = { name: `${name}${suffix}`, ...(namespace !== '' && { namespace }) };
+    return { endpoint, object: { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind, metadata } };
+  });
 }

@@ -6,7 +6,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { dataBelow } from './argocd-reach.ts';
-import { doubtElsewhere } from './flux-elsewhere.ts';
+import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
 import { mayStart, startedBy } from './started.ts';
 import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
 import { keptByPodsIn } from './kept-by-pods.ts';
@@ -56,7 +56,7 @@ export const flux: ConsequenceRule = {
   },
 };
 
-/** A new HelmRelease upgrades a release that has outlived its object. New values change what those make who have waited for them. */
+/** A new HelmRelease upgrades a release that has outlived its object. A new ConfigMap or Secret changes the values of the deployers that name it. */
 function afterMaking(made: Thing, view: ClusterView): Reaction[] {
   if (VALUES.has(made.object.kind))
     return readersOf(made, view)
@@ -189,23 +189,30 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * A Kustomization also writes the Kustomizations, HelmReleases and sources that it deploys, and these then delete by themselves. That needs no
+ * A Kustomization also writes the Kustomizations, HelmReleases, sources and values that it deploys, and these then delete by themselves. That needs no
  * pruning of its own. A child that is suspended counts too: it is often resumed in the same step.
  */
 function throughChildren(parent: Thing, view: ClusterView): Reaction[] {
   const found = new Map([[keyOf(parent), parent]]);
   // a Map also gives what is added while it is read
-  for (const one of found.values())
-    for (const child of deployedBy(one, view).flatMap((made) => deployersBehind(made, view)))
-      found.set(keyOf(child), child);
+  for (const one of found.values()) {
+    // the view has no values, and not every kind of source: only the inventory names them
+    const written = [...deployedBy(one, view), ...inventoryOf(one).filter((entry) => !isDeployer(entry))];
+    for (const child of written.flatMap((made) => deployersBehind(made, view))) found.set(keyOf(child), child);
+  }
   return [...found.values()]
     .slice(1)
-    .flatMap((child) => mayLose(child, `${nameOf(parent)} may give it another source`, view));
+    .flatMap((child) => mayLose(child, `${nameOf(parent)} may give it another source or other values`, view));
+}
+
+function isDeployer(thing: Thing): boolean {
+  return isKind(thing, KUSTOMIZE, 'Kustomization') || isKind(thing, HELM, 'HelmRelease');
 }
 
 /** The deployer that an object is, or those that read it. */
 function deployersBehind(thing: Thing, view: ClusterView): Thing[] {
-  if (isKind(thing, KUSTOMIZE, 'Kustomization') || isKind(thing, HELM, 'HelmRelease')) return [thing];
+  if (isDeployer(thing)) return [thing];
+  if (VALUES.has(thing.object.kind)) return readersOf(thing, view);
   return groupOf(thing.object.apiVersion) === SOURCE ? usersOf(thing, view) : [];
 }
 
