@@ -52,7 +52,16 @@ function keepsName({ before, after }: Move, surroundings: Surroundings): boolean
 export function identityKey(manifest: Manifest, surroundings: Surroundings): string {
   const { unrendered: _, ...plain } = manifest;
   const { place, namespace } = identityOf(plain, surroundings);
-  return [place, manifest.group, manifest.kind, namespace ?? '?', manifest.name].join('\0');
+  return `${place}\0${keyWith(manifest, namespace)}`;
+}
+
+/** The same without the cluster, for manifests of which it is known that they go to one. */
+export function keyInCluster(manifest: Manifest, surroundings: Surroundings): string {
+  return keyWith(manifest, identityOf(manifest, surroundings).namespace);
+}
+
+function keyWith({ group, kind, name }: Manifest, namespace = '?'): string {
+  return [group, kind, namespace, name].join('\0');
 }
 
 /** What two manifests of one object have in common when its identity changed; the first that singles one out, wins. */

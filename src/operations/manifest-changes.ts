@@ -8,7 +8,7 @@ import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
 import { hasPlainName, homeFolder, homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { foldersAround } from '../duplicates/layout.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
-import { compareIdentities, identityKey, type Move } from '../duplicates/moves.ts';
+import { compareIdentities, identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
 import { readFrom } from '../duplicates/place.ts';
 import {
   isInSource,
@@ -27,7 +27,7 @@ import { isManaged } from '../duplicates/rivals.ts';
 import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
-import { fewerIn, goneTemplates, mendedIn } from './unjudged-changes.ts';
+import { fewerIn, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
 export interface RedirectedApplication extends Move {
@@ -61,7 +61,7 @@ export interface ManifestChanges {
   readonly unfetched: readonly string[];
   /** Owners that can be built again. What left their folders before the earlier revision is not known here. */
   readonly mended: readonly string[];
-  /** What holds data and whose file is gone, below an owner that cannot sync. Its own owner may well go on. */
+  /** What holds data and whose file is gone or changed, below an owner that cannot sync. Its own owner may well go on. */
   readonly waiting: readonly Manifest[];
 }
 
@@ -119,7 +119,11 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ),
     templates: await goneTemplates(earlier, later),
     mended: mendedIn(earlier, later),
-    waiting: gone.filter((one) => isStuck(one) && !files.has(one.file) && takenFrom(one) !== undefined),
+    waiting: await inChangedFiles(
+      gone.filter((one) => isStuck(one) && takenFrom(one) !== undefined),
+      earlier,
+      later,
+    ),
     unfetched: fewerIn(earlier.fetched, later.fetched),
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
@@ -324,7 +328,7 @@ function leavingObjects(
   surroundings: Surroundings,
 ): Leaving[] {
   // one Application has one cluster, whatever its folder is called
-  const keyOf = (one: Manifest): string => identityKey(one, surroundings).split('\0').slice(-4).join('\0');
+  const keyOf = (one: Manifest): string => keyInCluster(one, surroundings);
   return applications
     .filter((one) => one.redirection.path)
     .flatMap(({ was, is, after: { name } }) => {

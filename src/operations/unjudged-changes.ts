@@ -1,6 +1,7 @@
 import { join } from 'node:path/posix';
 import { dataKindsIn } from '../duplicates/chart-folders.ts';
 import { deploymentsOf } from '../duplicates/deployments.ts';
+import type { Manifest } from '../duplicates/manifest.ts';
 import { readFrom } from '../duplicates/place.ts';
 import type { Scan } from './scan-manifests.ts';
 
@@ -30,6 +31,16 @@ export async function goneTemplates(before: Scan, after: Scan): Promise<string[]
     const text = await before.reread(shown).catch(() => '');
     const kinds = text.includes('{{') ? dataKindsIn(text) : [];
     if (kinds.length > 0) found.push(`${shown} (${kinds.join(', ')})`);
+  }
+  return found;
+}
+
+/** Those whose file is gone, or has another text. One in an untouched file only seems to be gone, because its owner cannot be built. */
+export async function inChangedFiles(gone: readonly Manifest[], before: Scan, after: Scan): Promise<Manifest[]> {
+  const found: Manifest[] = [];
+  for (const [file, all] of Map.groupBy(gone, (one) => one.file)) {
+    const [was, is] = await Promise.all([before, after].map((scan) => scan.reread(file).catch(() => undefined)));
+    if (is === undefined || is !== was) found.push(...all);
   }
   return found;
 }

@@ -53,3 +53,16 @@ it.each([
   const archive = { '.archive/old/kustomization.yaml': list('b.yaml'), '.archive/old/b.yaml': 'a: [' };
   expect((await reportOf({ ...archive, 'a.yaml': other, 'kustomization.yaml': top })).unreadable).toHaveLength(count);
 });
+
+it.each([
+  ['cut out of a file that stays', other, ['data']],
+  ['renamed', `${claim.replace(/\bdata\b/, 'files')}\n---\n${other}`, ['data']],
+  ['left as it is', `${claim}\n---\n${other}`, []],
+])('a claim that is %s by a change that also breaks the build', async (_how, text, names) => {
+  const broken = { 'k.yaml': flux('k', './k'), 'k/kustomization.yaml': list('all.yaml', 'missing.yaml') };
+  const changes = await between(
+    { ...broken, 'k/missing.yaml': manifest('v1', 'ConfigMap', 'b', 'shop'), 'k/all.yaml': `${claim}\n---\n${other}` },
+    { ...broken, 'k/all.yaml': text },
+  );
+  expect(changes?.waiting.map(({ name }) => name)).toEqual(names);
+});

@@ -61,9 +61,9 @@ describe('what drctl cannot judge is a result too', () => {
   const web = { 'apps/web.yaml': application('web', 'web'), 'web/a.yaml': manifest('v1', 'ConfigMap', 'a') };
   const chart = { ...web, 'apps/db.yaml': application('db', 'db'), 'db/Chart.yaml': 'name: db\n' };
   const built = { 'k.yaml': flux('k', './k'), 'k/shop/kustomization.yaml': 'resources: [pvc.yaml]\n' };
-  const templated = claim.replace('data', '"{{ .Release.Name }}"');
+  const templated = claim.replace(/\bdata\b/, '"{{ .Release.Name }}"');
 
-  it.each<[string, Files, Files, string]>([
+  it.each<[string, Files, Files, ...string[]]>([
     ['a claim without a known deployer', web, { 'db/pvc.yaml': claim }, 'not-judged: NOT JUDGED: gone or renamed'],
     [
       'a template of a claim',
@@ -77,14 +77,17 @@ describe('what drctl cannot judge is a result too', () => {
       built,
       { 'k/shop/pvc.yaml': claim },
       'not-judged: Kustomization flux-system/k cannot sync',
+      'not-judged: NOT JUDGED: gone or renamed: PersistentVolumeClaim',
     ],
-  ])('where a change deletes %s', async (_what, stays, goes, said) => {
+  ])('where a change deletes %s', async (_what, stays, goes, ...said) => {
     const root = folderOf({});
     commitIn(root, { ...stays, ...goes });
     commitIn(root, stays);
     const { runs } = duplicatesSarif(await reportIn(root, { changedSince: 'HEAD~1..HEAD' })) as Sarif;
     const warnings = runs[0].results.filter(({ level }) => level === 'warning');
-    expect(warnings.map(({ ruleId, message }) => `${ruleId}: ${message.text}`)[0]).toContain(said);
+    expect(warnings.map(({ ruleId, message }) => `${ruleId}: ${message.text}`)).toEqual(
+      said.map((one) => expect.stringContaining(one) as string),
+    );
   });
 
   const remote = (version: string) => `resources: [a.yaml, 'https://example.com/store/${version}/all.yaml']\n`;

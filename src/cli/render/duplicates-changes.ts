@@ -112,7 +112,7 @@ function mendedText(owners: readonly string[]): string {
 }
 
 function waitingText(gone: readonly Manifest[]): string {
-  return `NOT JUDGED: gone from the repository: ${listed(gone.map(label))}. An owner above it cannot sync. It is deleted, with its data, as soon as its own deployer syncs, and that may be at once.`;
+  return `NOT JUDGED: gone or renamed: ${listed(gone.map(label))}. An owner above it cannot sync now. Its own deployer deletes it with its data at the next sync, and that may be at once.`;
 }
 
 function unfetchedText(gone: readonly string[]): string {
