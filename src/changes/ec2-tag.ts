@@ -69,7 +69,7 @@ export const ec2Tag: ChangeKind = {
         object,
         name: `tag ${key}`,
         path: ['tags', key],
-        // only tags of drctl's own are ever taken away (`allowed.ts`): whoever had set one, nothing is left then
+        // drctl removes only its own tags (`allowed.ts`), so a removed tag leaves nothing to clean up
         before: value === null ? null : (tagsIn(before)[key] ?? null),
         after: value,
         takeBack: (earlier, now) => tagBack(object.name, key, earlier, now),

@@ -88,7 +88,7 @@ describe('a deletion that has begun and waits', () => {
       ({ id }) => id === 'leaving shop',
     );
     expect(found).toMatchObject({
-      text: expect.stringContaining('goes as soon as a deletion goes on'),
+      text: expect.stringContaining('A deletion has begun and is waiting'),
       fix: [
         expect.stringContaining('patch pv'),
         expect.stringContaining('argocd root'),

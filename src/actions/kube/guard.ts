@@ -225,7 +225,7 @@ function notPlaced(unplaced: readonly KubeObject[]): string {
     .slice(0, 3)
     .map(({ metadata }) => metadata.name)
     .join(', ');
-  return `Not guarded: ${counted(unplaced.length, 'Application')} for a namespace of this name on a cluster that Argo CD calls otherwise (${names}${unplaced.length > 3 ? ' and others' : ''}). If that is this cluster, give each the label ${GUARDED}=true`;
+  return `Not guarded: ${counted(unplaced.length, 'Application')} for a namespace of this name, perhaps on another cluster (${names}${unplaced.length > 3 ? ' and others' : ''}). If they are for this cluster, give each the label ${GUARDED}=true`;
 }
 
 const RETENTION = 'persistentVolumeClaimRetentionPolicy';

@@ -31,7 +31,11 @@ export async function survivorsOf(
 }
 
 /** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
-export function survived(survivors: readonly PvFacts[], evidence: Evidence, { impactAt }: Situation): Planned {
+export function survived(
+  survivors: readonly PvFacts[],
+  evidence: Evidence,
+  { impactAt }: Pick<Situation, 'impactAt'>,
+): Planned {
   const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
   const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
   const which = names.slice(0, 3).join(', ');

@@ -73,7 +73,7 @@ function weaknessOf(namespace: string, going: readonly Going[], seen: Seen): Wea
   const [are, go] = claims.length === 1 ? ['is', 'It goes'] : ['are', 'They go'];
   const how = hasBegun
     ? `${are} being deleted already: ${names}. ${go} once no pod uses ${claims.length === 1 ? 'it' : 'them'}, at the latest when the pods start again.`
-    : `${claims.length === 1 ? 'goes' : 'go'} as soon as a deletion goes on that has begun, and waits: ${names}.`;
+    : `will be deleted: ${names}. A deletion has begun and is waiting. It can go on at any moment.`;
   const disks =
     lost.length === 0
       ? 'The disks stay, and what runs on them waits for new claims, or starts again on empty ones.'

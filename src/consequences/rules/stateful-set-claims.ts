@@ -40,7 +40,7 @@ function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
 
 /** A claim of an earlier member is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
 function takenUp(was: Thing, is: Thing, view: ClusterView): Reaction[] {
-  // who takes the number back takes the policy back too
+  // a deployer that restores the number of members also restores the policy
   const mayDelete = deletesWhenScaled(is) || deletesWhenScaled(was) || isDeleteInManifest(is);
   if (!mayDelete || membersOf(is) <= membersOf(was)) return [];
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;

@@ -211,7 +211,7 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext)
   };
 }
 
-/** What a run holds off until a later step, it relies on. A person who undoes that mostly does not think of what follows. */
+/** The run relies on a step with `until` up to that later step. A person who undoes it may not think of this. */
 function stillNeededText(step: string, { runbook, recorder, planning }: RunContext): string {
   const steps = runbook.phases.flatMap((phase) => phase.steps);
   const own = steps.find(({ id }) => id === baseOf(step));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
-import { survivorsOf } from '../../../src/actions/velero/survivors.ts';
+import { survived, survivorsOf } from '../../../src/actions/velero/survivors.ts';
 import { pvFactsOf } from '../../../src/inventory/persistent-volume.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2Volume, pvObject } from '../../inventory/objects.ts';
@@ -109,4 +109,12 @@ describe('velero/restore with data', () => {
     const planned = await planIn(veleroRestore, { ...input, volumes: 'never' }, still, { impactAt });
     expect(planned.effect).toBe('changes');
   });
+});
+
+it.each([
+  [AFTER, 'made after the incident start'],
+  ['2026-11-01T00:00:00Z', 'survives'],
+])('of a Bound volume that was made at %s, a refusal says: %s', (createdAt, said) => {
+  const facts = { ...pvFactsOf(pvObject({ phase: 'Bound' })), createdAt };
+  expect(blockedBecause(survived([facts], { title: 'Backups', columns: [], rows: [] }, { impactAt }))).toContain(said);
 });
