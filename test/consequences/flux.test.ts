@@ -5,6 +5,7 @@ import { after, claimed, deleting, make, patching, scaling } from './objects.ts'
 
 const LOST = ['PersistentVolumeClaim shop/uploads: lost'];
 const MAY = ['PersistentVolumeClaim shop/uploads: lost, maybe'];
+const HELD = { 'drctl/held': '{"suspend":null}' };
 
 describe('Flux', () => {
   const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -109,6 +110,33 @@ describe('Flux', () => {
     const broken = make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/git', { status: stale });
     expect(after([broken, ...world(suspended, {})], resume)).toHaveLength(1);
   });
+
+  test.each([
+    ['only suspended, by drctl', 2, 'True', HELD, 0],
+    ['suspended by somebody else', 2, 'True', {}, 1],
+    ['written to while it was suspended', 3, 'True', HELD, 1],
+    ['failing when it was suspended', 2, 'False', HELD, 1],
+  ])(
+    'fact 74: one that was %s is judged by its condition, not by what it has observed',
+    (_, generation, status, annotations, asked) => {
+      const made = kustomization(
+        { suspend: true, sourceRef: { kind: 'GitRepository', name: 'git' } },
+        {
+          inventory: { entries: [{ id: 'shop_uploads__PersistentVolumeClaim' }] },
+          lastAppliedRevision: 'a',
+          observedGeneration: generation,
+          conditions: [{ type: 'Ready', status, observedGeneration: 1 }],
+        },
+      );
+      const suspended = { ...made, metadata: { ...made.metadata, generation, annotations } };
+      const git = make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/git', {
+        status: { artifact: { revision: 'a' } },
+      });
+      expect(after([git, ...world(suspended, {})], patching(suspended, { spec: { suspend: false } }))).toHaveLength(
+        asked,
+      );
+    },
+  );
 
   test('one that is resumed writes back how many members a set has, and those that go may take their claims', () => {
     const suspended = kustomization({ suspend: true, prune: false });

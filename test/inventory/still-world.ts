@@ -2,6 +2,7 @@ import { notedIn } from '../../src/clouds/aws/tags.ts';
 import { DrctlError } from '../../src/model/errors.ts';
 import type { CloudFilter, CloudSnapshot, CloudVolume, Noted } from '../../src/ports/disks.ts';
 import type { KubeListOptions, KubeObject, KubeReader, ReadWorld, SourceFile } from '../../src/ports/read-world.ts';
+import { CannotSee, failureOfStatus } from '../../src/world/trouble.ts';
 
 /** As EC2 tells of them. What their tags say is read out of them as the real reader does it. */
 export type Ec2Volume = Omit<CloudVolume, 'madeFor' | 'clusters'>;
@@ -17,6 +18,8 @@ export interface Still {
   now?: string;
   /** Kinds that the API does not serve. */
   unserved?: readonly string[];
+  /** Kinds that may not be listed. */
+  forbidden?: readonly string[];
   dryRun?: KubeReader['dryRun'];
   http?: ReadWorld['http'];
 }
@@ -50,7 +53,11 @@ export function stillWorld(still: Still): ReadWorld {
 
 function kubeOf(still: Still): KubeReader {
   const objects = still.objects ?? [];
-  const listed = (kind: string, { namespace, labelSelector }: KubeListOptions): KubeObject[] =>
+  const listed = (kind: string, options: KubeListOptions): Promise<KubeObject[]> =>
+    still.forbidden?.includes(kind)
+      ? Promise.reject(new CannotSee(kind, failureOfStatus(403, 'not for you (403)')))
+      : Promise.resolve(chosen(kind, options));
+  const chosen = (kind: string, { namespace, labelSelector }: KubeListOptions): KubeObject[] =>
     objects.filter(
       (one) =>
         one.kind === kind &&
@@ -65,8 +72,8 @@ function kubeOf(still: Still): KubeReader {
             one.kind === name.kind && one.metadata.name === name.name && one.metadata.namespace === name.namespace,
         ),
       ),
-    list: (_apiVersion, kind, options = {}) => Promise.resolve(listed(kind, options)),
-    facts: (_apiVersion, kind, options, factsOf) => Promise.resolve(listed(kind, options).map(factsOf)),
+    list: (_apiVersion, kind, options = {}) => listed(kind, options),
+    facts: async (_apiVersion, kind, options, factsOf) => (await listed(kind, options)).map(factsOf),
     resource: (apiVersion, kind) =>
       Promise.resolve(
         still.unserved?.includes(kind)

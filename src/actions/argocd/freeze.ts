@@ -9,6 +9,7 @@ import { deployersElsewhere, markReads, notHere, otherMarkOf, strangersLeft } fr
 import { appliedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
+import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
 import { joinHold } from '../holding.ts';
 import {
   applicationRef,
@@ -53,6 +54,7 @@ interface Seen {
   readonly elsewhere: readonly string[];
   /** Looked at again, only those items: one that is gone meanwhile needs nothing more. */
   readonly only?: readonly string[];
+  readonly unseen?: string;
 }
 
 /**
@@ -87,32 +89,34 @@ export const argocdFreeze = defineAction<ReadWorld, Input, Seen>({
       worst: 'safe',
     }),
   ],
-  observe: async (given, world, situation, only) => {
-    const marks = only
-      ? []
-      : await deployersElsewhere(
-          world,
-          (object) => argoMarkOf(object) ?? otherMarkOf(object) ?? labelMarkOf(object),
-          given.destination?.namespace,
-        );
-    const survey = (await isInstalled(world, situation))
-      ? await surveyArgo(
-          world.kube(situation.endpoint),
-          given,
-          situation,
-          marks.map((one) => one.replace(BY_LABEL, '')),
-        )
-      : undefined;
-    const stopped = survey?.all.filter(({ cluster, acts }) => cluster !== 'other' || !acts) ?? [];
-    const known = new Set(stopped.map(({ name }) => `Application ${name}`));
-    return {
-      ...(survey && { survey }),
-      elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
-      ...(only && { only }),
-    };
-  },
-  plan,
+  observe: (given, world, situation, only) =>
+    stopFirst(
+      (ifAllowed) => observe(given, world, situation, { ifAllowed, ...(only && { only }) }),
+      (seen) => plan(given, seen, situation),
+    ),
+  plan: (given, seen, situation) => withUnseen(plan(given, seen, situation), seen.unseen),
 });
+
+async function observe(
+  given: Input,
+  world: ReadWorld,
+  situation: Situation,
+  { ifAllowed, only }: Pick<Seen, 'only'> & { readonly ifAllowed: IfAllowed },
+): Promise<Seen> {
+  const markOf = (object: KubeObject) => argoMarkOf(object) ?? otherMarkOf(object) ?? labelMarkOf(object);
+  const marks = only ? [] : await ifAllowed(deployersElsewhere(world, markOf, given.destination?.namespace));
+  const named = marks.map((one) => one.replace(BY_LABEL, ''));
+  const survey = (await isInstalled(world, situation))
+    ? await surveyArgo(world.kube(situation.endpoint), given, situation, named)
+    : undefined;
+  const stopped = survey?.all.filter(({ cluster, acts }) => cluster !== 'other' || !acts) ?? [];
+  const known = new Set(stopped.map(({ name }) => `Application ${name}`));
+  return {
+    ...(survey && { survey }),
+    elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
+    ...(only && { only }),
+  };
+}
 
 const BY_LABEL = 'by label: ';
 

@@ -14,6 +14,7 @@ import {
   releaseWords,
   stillOff,
 } from '../held-field.ts';
+import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
 import { tooEarlyFor, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { type FluxFacts, fluxControllerOf, fluxMarkOf, labelOf, stoppedKinds, surveyFlux } from './survey.ts';
 
@@ -35,6 +36,7 @@ interface Seen {
   /** By deployer: claims that wait for their volumes where it deploys to. */
   readonly waiting: Readonly<Record<string, readonly string[]>>;
   readonly only?: readonly string[];
+  readonly unseen?: string;
 }
 
 /**
@@ -54,40 +56,38 @@ export const fluxReconciliation = defineAction<ReadWorld, Input, Seen>({
     markReads(),
     { endpoint: 'cluster', verbs: [], kinds: ['PersistentVolume', 'Deployment'], atMost: 0, worst: 'safe' },
   ],
-  observe,
-  plan,
+  observe: async (given, world, situation, only) => {
+    const again = only && { only };
+    if (given.state === 'as-before') return { ...(await observeHeld(world, situation)), ...again };
+    return stopFirst(
+      async (ifAllowed) => ({ ...(await observeActive(world, ifAllowed, only !== undefined)), ...again }),
+      (seen) => plan(given, seen, situation),
+    );
+  },
+  plan: (given, seen, situation) => withUnseen(plan(given, seen, situation), seen.unseen),
 });
 
-async function observe(
-  { state }: Input,
-  world: ReadWorld,
-  situation: Situation,
-  only?: readonly string[],
-): Promise<Seen> {
+async function observeHeld(world: ReadWorld, situation: Situation): Promise<Seen> {
   const all = await surveyFlux(world.kube('cluster'));
-  const again = only && { only };
-  if (state === 'as-before')
-    return {
-      remote: [],
-      elsewhere: [],
-      waiting: await waitingFor(all ?? [], world, situation),
-      ...(all && { deployers: all }),
-      ...again,
-    };
-  const mustAsk = !only || all?.some(({ isRemote }) => isRemote);
+  const waiting = await waitingFor(all ?? [], world, situation);
+  return { remote: [], elsewhere: [], waiting, ...(all && { deployers: all }) };
+}
+
+async function observeActive(world: ReadWorld, ifAllowed: IfAllowed, isAgain: boolean): Promise<Seen> {
+  const all = await surveyFlux(world.kube('cluster'), ifAllowed);
+  const mustAsk = !isAgain || all?.some(({ isRemote }) => isRemote);
   const markOf = all ? fluxMarkOf : (one: KubeObject) => fluxMarkOf(one) ?? fluxControllerOf(one);
-  const marks = mustAsk ? await deployersElsewhere(world, markOf) : [];
+  const marks = mustAsk ? await ifAllowed(deployersElsewhere(world, markOf)) : [];
   const known = new Set(all?.map(labelOf));
   // a kubeconfig may lead to this very cluster: what was deployed here says so
   const isHere = (one: FluxFacts): boolean => !one.isRemote || marks.includes(labelOf(one));
-  const stopped = all?.some(({ isBusy }) => isBusy) ? await stoppedKinds(world.kube('cluster')) : [];
+  const stopped = all?.some(({ isBusy }) => isBusy) ? await ifAllowed(stoppedKinds(world.kube('cluster'))) : [];
   const now = all?.map((one) => (stopped.includes(one.kind) ? { ...one, isBusy: false } : one));
   return {
     ...(now && { deployers: now.filter(isHere) }),
     remote: (all ?? []).filter((one) => !isHere(one)).map(labelOf),
     elsewhere: marks.filter((name) => !known.has(name)),
     waiting: {},
-    ...again,
   };
 }
 

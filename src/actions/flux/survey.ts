@@ -1,6 +1,7 @@
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../../inventory/flux.ts';
+import type { IfAllowed } from '../stop-first.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 const HELM = 'helm.toolkit.fluxcd.io';
@@ -26,11 +27,14 @@ export interface FluxFacts {
 }
 
 /** All that there are, those above first; undefined where Flux is not installed. */
-export async function surveyFlux(kube: KubeReader): Promise<readonly FluxFacts[] | undefined> {
+export async function surveyFlux(
+  kube: KubeReader,
+  ifAllowed: IfAllowed = (read) => read,
+): Promise<readonly FluxFacts[] | undefined> {
   const found = await Promise.all(
     FLUX_DEPLOYERS.map(async ({ kind, versions }) => {
       const version = await servedOf(kind, versions, kube);
-      return version === undefined ? undefined : kube.list(version, kind);
+      return version === undefined ? undefined : ifAllowed(kube.list(version, kind));
     }),
   );
   if (found.every((objects) => objects === undefined)) return undefined;
@@ -48,20 +52,30 @@ function factsOf(object: KubeObject): FluxFacts {
     uid,
     annotations,
     suspend: typeof suspend === 'boolean' ? suspend : null,
-    isBusy: listAt(object, 'status', 'conditions').some(isProgress),
+    isBusy: listAt(object, 'status', 'conditions').some(isProgress) && !isSeenSuspended(object),
     namespaces: fluxNamespacesOf(object),
     isRemote: fieldOf(object, 'spec', 'kubeConfig') !== undefined,
     below: listAt(object, 'status', 'inventory', 'entries').flatMap((one) => deployerIn(textAt(one, 'id') ?? '')),
   };
 }
 
-/** One that failed and waits for its next try says `ProgressingWithRetry`: while it is suspended it does not try. */
+/**
+ * One that failed and waits for its next try says `ProgressingWithRetry`: while it is suspended it does not try. The health checks of a
+ * Kustomization come after all that it applies and prunes, and they may take an hour (fact 74).
+ */
 function isProgress(condition: unknown): boolean {
   return (
     textAt(condition, 'type') === 'Reconciling' &&
     textAt(condition, 'status') === 'True' &&
-    textAt(condition, 'reason') === 'Progressing'
+    textAt(condition, 'reason') === 'Progressing' &&
+    textAt(condition, 'message')?.startsWith('Running health checks') !== true
   );
+}
+
+/** A HelmRelease that waits for its chart, its values or another release says `Progressing` for ever (fact 74). */
+function isSeenSuspended(object: KubeObject): boolean {
+  const seen = numberAt(object, 'status', 'observedGeneration');
+  return fieldOf(object, 'spec', 'suspend') === true && seen !== undefined && seen === object.metadata.generation;
 }
 
 /** An entry of an inventory is `NAMESPACE_NAME_GROUP_KIND`. */

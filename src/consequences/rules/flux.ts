@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
+import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
@@ -51,7 +52,7 @@ export const flux: ConsequenceRule = {
     if (isOther(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
     if (!goesOn) return [];
     // what has been committed meanwhile cannot be read here
-    const missed = isUpToDate(is, view) ? [] : pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
+    const missed = isUpToDate(was, view) ? [] : pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
     return [...membersBack(is, view), ...missed, ...rolledOut(is, view)];
   },
 };
@@ -152,13 +153,22 @@ function acts(thing: Thing): boolean {
 }
 
 /**
- * What it applied last is what its source has now, and since then nobody has written to it but who suspended it: to go on changes
+ * What it applied last is what its source has now, and since then nobody has written to it but drctl, to suspend it: to go on changes
  * nothing. What it fills in from elsewhere is not looked at.
  */
 function isUpToDate({ endpoint, object }: Thing, view: ClusterView): boolean {
-  const { generation = 0 } = object.metadata;
-  const isWritten = generation - (numberAt(object, 'status', 'observedGeneration') ?? 0) > 1;
-  if (isWritten || listAt(object, 'spec', 'postBuild', 'substituteFrom').length > 0) return false;
+  const { generation = 0, annotations = {} } = object.metadata;
+  // `status.observedGeneration` also follows a spec that is never applied; the condition does not (fact 74)
+  const ready = readyOf(object);
+  // who else has suspended it may have changed more with the same write
+  const ownWrites = annotations[HOLD_NOTES.field] === undefined ? 0 : 1;
+  const isWritten = generation - (numberAt(ready, 'observedGeneration') ?? 0) > ownWrites;
+  if (
+    isWritten ||
+    textAt(ready, 'status') === 'False' ||
+    listAt(object, 'spec', 'postBuild', 'substituteFrom').length > 0
+  )
+    return false;
   const ref = fieldOf(object, 'spec', 'sourceRef');
   const source = view
     .ofKind(SOURCE, textAt(ref, 'kind') ?? '')
@@ -169,12 +179,13 @@ function isUpToDate({ endpoint, object }: Thing, view: ClusterView): boolean {
         one.object.metadata.namespace === (textAt(ref, 'namespace') ?? object.metadata.namespace),
     );
   // one that cannot be fetched may have more by now
-  const isStale = listAt(source?.object, 'status', 'conditions').some(
-    (one) => textAt(one, 'type') === 'Ready' && textAt(one, 'status') === 'False',
-  );
-  if (isStale) return false;
+  if (textAt(readyOf(source?.object), 'status') === 'False') return false;
   const revision = textAt(source?.object, 'status', 'artifact', 'revision');
   return revision !== undefined && revision === textAt(object, 'status', 'lastAppliedRevision');
+}
+
+function readyOf(object: unknown): unknown {
+  return listAt(object, 'status', 'conditions').find((one) => textAt(one, 'type') === 'Ready');
 }
 
 function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {

@@ -59,6 +59,19 @@ describe('what is suspended', () => {
     const retried = await planIn(fluxReconciliation, SUSPENDED, { objects: [busy('ProgressingWithRetry')] });
     expect(retried.effect).toBe('satisfied');
   });
+
+  it.each([
+    ['applies', 'Detecting drift for revision a', 1, 'changes'],
+    ['only checks the health', 'Running health checks for revision a', 1, 'satisfied'],
+    ['has seen that it is suspended', 'Fulfilling prerequisites', 2, 'satisfied'],
+  ])('fact 74: one that says Progressing and %s', async (_, message, observedGeneration, effect) => {
+    const one = release('cache', 'shop', { suspend: true });
+    const conditions = [{ type: 'Reconciling', status: 'True', reason: 'Progressing', message }];
+    const objects = [
+      { ...one, metadata: { ...one.metadata, generation: 2 }, status: { observedGeneration, conditions } },
+    ];
+    expect(await planIn(fluxReconciliation, SUSPENDED, { objects })).toMatchObject({ effect });
+  });
 });
 
 describe('as before', () => {

@@ -1,0 +1,35 @@
+import type { Planned } from '../model/action.ts';
+import { isForbidden } from '../ports/read-world.ts';
+
+/** Gives what the read gives, or nothing where the right to it is missing. */
+export type IfAllowed = <One>(read: Promise<readonly One[]>) => Promise<readonly One[]>;
+
+/**
+ * For reads that can only show more deployers: the ones that are known are stopped without them, since protection never waits for a right.
+ * A missing right is never taken for "nothing there": once nothing is left to stop, this throws the CannotSee of the read.
+ * `unseen` is its message, for the plan.
+ */
+export async function stopFirst<Seen extends object>(
+  observe: (ifAllowed: IfAllowed) => Promise<Seen>,
+  plan: (seen: Seen) => Planned,
+): Promise<Seen & { readonly unseen?: string }> {
+  const refusals: Error[] = [];
+  const seen = await observe((read) =>
+    read.catch((error: unknown) => {
+      if (!(error instanceof Error) || !isForbidden(error)) throw error;
+      refusals.push(error);
+      return [];
+    }),
+  );
+  const [refusal] = refusals.toSorted((a, b) => a.message.localeCompare(b.message));
+  if (refusal === undefined) return seen;
+  if (plan(seen).effect !== 'changes') throw refusal;
+  return { ...seen, unseen: refusal.message };
+}
+
+/** The plan says beforehand that the step will not end. */
+export function withUnseen(planned: Planned, unseen: string | undefined): Planned {
+  if (unseen === undefined || planned.effect !== 'changes') return planned;
+  const known = planned.because ?? 'it stops what it can see';
+  return { ...planned, because: `${known}; then it is blocked: ${unseen}` };
+}
