@@ -8,6 +8,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   'Kustomization.kustomize.toolkit.fluxcd.io': [
     ...['path', 'sourceRef', 'targetNamespace', 'namePrefix', 'nameSuffix', 'components', 'prune', 'postBuild'],
     ...['kubeConfig', 'patches', 'images', 'ignoreMissingComponents', 'commonMetadata', 'deletionPolicy', 'suspend'],
+    'force',
   ],
   'GitRepository.source.toolkit.fluxcd.io': ['url', 'ref'],
   'ArtifactGenerator.source.extensions.fluxcd.io': ['sources', 'artifacts'],
@@ -27,7 +28,7 @@ export function installingPart(
   { metadata, spec }: Readonly<Record<string, unknown>>,
 ): JsonObject | undefined {
   if (kind !== 'HelmRelease' || group !== 'helm.toolkit.fluxcd.io' || !isJsonObject(spec)) return undefined;
-  const fields = ['releaseName', 'targetNamespace', 'chart', 'chartRef', 'kubeConfig'];
+  const fields = ['releaseName', 'targetNamespace', 'storageNamespace', 'chart', 'chartRef', 'kubeConfig', 'upgrade'];
   const kept = fields.flatMap((field) => (spec[field] === undefined ? [] : [[field, plainOf(spec[field], LONG)]]));
   return { metadata: markedBy(metadata), spec: Object.fromEntries(kept) };
 }

@@ -23,6 +23,8 @@ export interface Deployment {
   /** Of a folder without a kustomization: whether it is read with all folders below, and which files. */
   readonly recurses: boolean;
   readonly reads: (file: string) => boolean;
+  /** Argo CD takes a folder with a `Chart.yaml` for a chart, unless the source says `directory`. */
+  readonly findsCharts?: true;
   /** For `${NAME}` in manifests; undefined where nothing is filled in. */
   readonly variables?: JsonObject;
   readonly variablesFrom?: readonly VariableSource[];
@@ -67,7 +69,8 @@ export function ownerOf(one: Manifest): Owner {
   return {
     label: one.owner?.label === unplaced ? unplaced : labelOf(one),
     tool: 'argocd',
-    deletes: prunes || cascades,
+    prunes,
+    cascades,
     server: serverOf(destination.server, one),
     home: homeOf(one),
     ...clusterOf(one),
@@ -97,6 +100,7 @@ function ofApplication(one: Manifest): Deployment[] {
       fields: {},
       namespace: destination.namespace || undefined,
       recurses: isTrue(directory['recurse']),
+      ...(source['directory'] === undefined && { findsCharts: true }),
       reads: chosen(textOf(directory['include']) ?? '', textOf(directory['exclude']) ?? ''),
     };
     return [withKustomize(plain, kustomize)];
@@ -153,7 +157,9 @@ function ofFlux(one: Manifest, spec: JsonObject, label = labelOf(one)): Deployme
     owner: {
       label,
       tool: 'flux',
-      deletes: isTrue(spec['prune']),
+      prunes: isTrue(spec['prune']),
+      cascades: fluxCascades(spec),
+      ...(isTrue(spec['force']) && { forces: true }),
       server: cluster === undefined ? (one.owner?.server ?? '') : `the cluster of Secret ${cluster}`,
       home: homeOf(one) || homeFolder(`${path}/`),
       ...((label !== labelOf(one) || deploysItself(one, path)) && { begins: path }),

@@ -1,5 +1,4 @@
-import { applicationTargetOf } from './application.ts';
-import { deploymentsOf, fluxCascades, isSameLabel } from './deployments.ts';
+import { deploymentsOf, isSameLabel } from './deployments.ts';
 import type { Surroundings } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { identityKey } from './moves.ts';
@@ -43,14 +42,8 @@ export function handoversBetween(
       if (!isManaged(from) || !isPrunable(manifest)) return [];
       const deployer = deployers.get(from.label);
       const isOwnerDeleted = stays.get(from.label) === false;
-      if (isOwnerDeleted && !(deployer && isPrunable(deployer) && cascades(deployer, from))) return [];
+      if (isOwnerDeleted && !(deployer && isPrunable(deployer) && from.cascades)) return [];
       return [{ manifest, from, to, isOwnerDeleted }];
     });
   });
-}
-
-/** An Application without the finalizer leaves everything where it is. */
-function cascades({ kind, deploys = {} }: Manifest, { tool, deletes }: Owner): boolean {
-  if (tool === 'argocd') return applicationTargetOf(deploys).cascades;
-  return kind === 'Kustomization' ? fluxCascades(deploys['spec']) : deletes;
 }

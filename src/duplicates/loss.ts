@@ -24,7 +24,12 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
   const takes = takenFrom({ kind, group });
   const object = `the ${kind}${takes === undefined ? '' : ` with ${takes}`}`;
   const guards = manifests.map(({ owner }, at) => guardOf(values[at], owner));
-  if (guards.every(isKept))
+  /** Whether no mark on its own manifests keeps the object from this owner. */
+  const isOpenTo = ({ label }: Owner, isOwnerDeleted: boolean): boolean =>
+    manifests.some(({ owner }, at) => owner?.label === label && !isKept(guardOf(values[at], owner, isOwnerDeleted)));
+  const pruning = [...owners.values()].filter((one) => one.prunes && isOpenTo(one, false));
+  const cascading = [...owners.values()].filter((one) => one.cascades && isOpenTo(one, true));
+  if (guards.every(isKept) && (cascading.length === 0 || owners.size < 2))
     return {
       text: `${[...new Set(guards)].join(' or ')} keeps ${object} when one of its owners drops it.`,
       isGrave: false,
@@ -36,33 +41,36 @@ export function lossOf({ manifests, kind, group }: Collision, values: readonly u
       text: `Somebody who removes one of these manifests can delete ${object}. The others still need it.`,
       isGrave: false,
     };
-  const names = [...owners.keys()];
-  const all = anyOf(names, 'and');
-  const isKeptBy = ({ label }: Owner): boolean =>
-    manifests.every(({ owner }, at) => owner?.label !== label || isKept(guards[at]));
-  const open = [...owners.values()].filter((owner) => !isKeptBy(owner));
-  const prunes = open.filter((owner) => owner.deletes);
-  // Flux deletes only with `prune`; an Application also when somebody says so
-  const mayDelete = prunes.length > 0 ? prunes : open.filter(({ tool }) => tool !== 'flux');
+  const all = anyOf([...owners.keys()], 'and');
+  const sure = [...new Set([...pruning, ...cascading])];
+  // Flux deletes only as its settings say; an Application also when somebody says so
+  const mayDelete =
+    sure.length > 0 ? sure : [...owners.values()].filter((one) => one.tool !== 'flux' && isOpenTo(one, false));
   if (mayDelete.length === 0)
     return { text: `${all} apply it, and none of them deletes anything.`, isGrave: false, isNone: true };
-  const verb = prunes.length > 0 ? 'deletes' : 'can delete';
+  const verb = sure.length > 0 ? 'deletes' : 'can delete';
+  // `argocd app delete` adds the finalizer itself
+  const isDeletedByHand = pruning.some((one) => one.tool === 'argocd' && isOpenTo(one, true));
+  const labels = mayDelete.map(({ label }) => label);
   const last =
     mayDelete.length === owners.size
       ? `The one that applied it last ${verb} ${object}`
-      : `If ${anyOf(
-          mayDelete.map(({ label }) => label),
-          'or',
-        )} applied it last, it ${verb} ${object}`;
+      : `If ${anyOf(labels, 'or')} applied it last, it ${verb} ${object}`;
   return {
-    text: `${all} hold it. ${last}. That happens when this owner is deleted, or no longer has the manifest. The others still need it.`,
-    isGrave: prunes.length > 0 && takes !== undefined,
-    ...(prunes.length > 0 && { isShared: true }),
+    text: `${all} hold it. ${last}. That happens when this owner ${whenText(pruning, cascading, isDeletedByHand)}. The others still need it.`,
+    isGrave: sure.length > 0 && takes !== undefined,
+    ...(sure.length > 0 && { isShared: true }),
   };
 }
 
+function whenText(pruning: readonly Owner[], cascading: readonly Owner[], isDeletedByHand: boolean): string {
+  if (pruning.length > 0 && cascading.length === 0)
+    return `no longer has the manifest${isDeletedByHand ? ', or is deleted with cascade' : ''}`;
+  return pruning.length === 0 && cascading.length > 0 ? 'is deleted' : 'is deleted, or no longer has the manifest';
+}
+
 function isKept(guard: string | undefined): boolean {
-  return guard !== undefined && guard !== 'Prune=confirm';
+  return guard !== undefined && !guard.endsWith('=confirm');
 }
 
 function anyOf(labels: readonly string[], word: 'and' | 'or'): string {

@@ -110,8 +110,12 @@ export interface Owner {
   /** `Application argocd/shop`, `kustomization overlays/prod`. */
   readonly label: string;
   readonly tool: 'argocd' | 'flux' | 'kustomize';
-  /** Whether it deletes what has left its source, or what it deployed when it is deleted itself. */
-  readonly deletes: boolean;
+  /** Whether it deletes by itself what has left its source. */
+  readonly prunes: boolean;
+  /** Whether it deletes what it deployed when it is deleted itself. */
+  readonly cascades: boolean;
+  /** Whether it deletes what it cannot change, and makes it again. */
+  readonly forces?: true;
   /** The cluster, as a destination names it; `` for the one that the owner lives in. */
   readonly server: string;
   /** The folder of that cluster in the repository (`clusters/eu`); `` where there is none. */

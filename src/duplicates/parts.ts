@@ -9,6 +9,7 @@ import { foldersAround, inRepository, layoutOf, type Layout } from './layout.ts'
 import type { Manifest, Owner, Patch } from './manifest.ts';
 import { NO_NAMING } from './naming.ts';
 import { isSet, madeBy } from './sets.ts';
+import { isChartFile } from './roles.ts';
 import { settingsOf } from './settings.ts';
 import { overridden, type SourceOverrides } from './source-overrides.ts';
 
@@ -38,6 +39,7 @@ export interface Parts {
   /** What no kustomization takes up. */
   readonly tops: readonly string[];
   readonly isKustomization: (path: string) => boolean;
+  readonly isChart: (folder: string) => boolean;
   readonly objectsOf: (path: string) => readonly Manifest[];
   /** Of what nobody in the input deploys. */
   readonly appliedFrom: (path: string) => readonly Manifest[];
@@ -64,6 +66,8 @@ export function partsOf({
   const used = new Set(kustomizations.flatMap((one) => [...one.resources, ...one.components, ...one.parts]));
   const plain = [...byFile.keys()].filter((file) => !used.has(file));
   const isKustomization = (folder: string): boolean => byFolder.has(folder);
+  const charts = new Set(files.filter(isChartFile).map((file) => dirname(normalize(file))));
+  const isChart = (folder: string): boolean => charts.has(folder);
   const parts = new Set(kustomizations.flatMap((one) => [...one.parts]));
   const objects = [...byFile.keys()].filter((file) => !parts.has(file) || !used.has(file));
   const others = [...files, ...kustomizations.map((one) => one.file)];
@@ -98,6 +102,7 @@ export function partsOf({
       (path) => !followed.has(byFolder.get(path)?.file ?? path),
     ),
     isKustomization,
+    isChart,
     objectsOf,
     appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
     builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder, listed) : undefined),
@@ -111,7 +116,7 @@ export function partsOf({
       );
       const changes = components.length + settings.length + patches.length + Object.keys(deployment.naming).length;
       if (own && changes === 0) return objectsOf(folder);
-      const base = own ?? { ...EMPTY, folder, resources: readBy(deployment, folder, layout) };
+      const base = own ?? { ...EMPTY, folder, resources: readBy(deployment, folder, { layout, isChart }) };
       const naming = { ...base.naming, ...deployment.naming };
       return kustomize
         .build({
@@ -164,6 +169,7 @@ const EMPTY: Kustomization = {
   folder: '',
   isComponent: false,
   resources: [],
+  commentedOut: [],
   components: [],
   naming: NO_NAMING,
   patchSources: [],
@@ -207,7 +213,8 @@ function builderOf(folder: string, byFolder: ReadonlyMap<string, Kustomization>,
   return {
     label,
     tool: 'kustomize',
-    deletes: false,
+    prunes: false,
+    cascades: false,
     server: '',
     home: homeFolder(`${folder}/`),
     ...(isLeftOut && { isLeftOut }),
@@ -219,7 +226,13 @@ function isBeside(path: string, folder: string, byFolder: ReadonlyMap<string, Ku
 }
 
 /** Of a folder without a kustomization: its files, and what is below where the deployment looks there. */
-function readBy({ owner, recurses, reads }: Deployment, folder: string, layout: Layout): string[] {
+function readBy(
+  { owner, recurses, reads, findsCharts }: Deployment,
+  folder: string,
+  { layout, isChart }: Pick<Parts, 'layout' | 'isChart'>,
+): string[] {
+  // Helm reads no manifest that lies beside `Chart.yaml`
+  if (findsCharts && isChart(folder)) return [];
   const all = recurses ? layout.below(folder, owner.tool === 'argocd') : layout.filesIn(folder);
   return all.filter((path) => reads(folder === '.' ? path : path.slice(folder.length + 1)));
 }
@@ -228,6 +241,6 @@ export function coveredBy(deployment: Deployment, parts: Parts): string[] {
   return parts.layout.find(deployment.path).flatMap((folder) => readIn(deployment, folder, parts));
 }
 
-export function readIn(deployment: Deployment, folder: string, { layout, isKustomization }: Parts): string[] {
-  return isKustomization(folder) ? [folder] : readBy(deployment, folder, layout);
+export function readIn(deployment: Deployment, folder: string, parts: Parts): string[] {
+  return parts.isKustomization(folder) ? [folder] : readBy(deployment, folder, parts);
 }

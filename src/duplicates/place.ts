@@ -59,7 +59,13 @@ export function place(all: Written): Placement {
   const found = deployersIn(parts);
   const { isHere, notSeen } = repositoriesIn(found, manifests, parts.layout, written.around);
   const covered = coveredIn(found, parts, isHere);
-  const switchedOff = switchedOffIn(found, parts, covered, isHere);
+  const switchedOff = switchedOffIn(
+    found,
+    parts,
+    covered,
+    isHere,
+    new Set(kustomizations.flatMap((one) => one.commentedOut)),
+  );
   const placed: Manifest[] = [];
   const clusters = clustersIn(found, parts, isHere);
   const inCluster = (one: Manifest): Manifest => {
@@ -177,11 +183,12 @@ function switchedOffIn(
   parts: Parts,
   covered: ReadonlySet<string>,
   isHere: (deployment: Deployment) => boolean,
+  commentedOut: ReadonlySet<string>,
 ): SwitchedOff {
   const deployersIn = (path: string): Manifest[] => parts.objectsOf(path).filter((one) => one.deploys);
   const loose = parts.tops
     .filter((path) => !covered.has(path))
-    .flatMap((path) => deployersIn(path).map((one) => ({ path, one })));
+    .flatMap((path) => deployersIn(path).map((one) => ({ path, one, isCommentedOut: commentedOut.has(path) })));
   if (loose.length === 0) return { has: () => false, notSeen: [] };
   // the owner of a kustomization need not be in the input
   const built = parts.tops.filter((path) => parts.isKustomization(path) && !covered.has(path));

@@ -15,7 +15,7 @@ import { isManaged } from './rivals.ts';
 import { isTrue, textOf } from './spelled.ts';
 
 /** What an object says against being deleted. */
-type Guard = `${'Prune' | 'Delete'}=${'false' | 'confirm'}` | 'prune: disabled' | 'reconcile: disabled';
+type Guard = `${'Prune' | 'Delete'}=${'false' | 'confirm'}` | 'prune: disabled' | 'reconcile: disabled' | typeof HOOK;
 
 /** An object that an Argo CD with prune deletes once the later revision is synced. */
 export interface Pruned {
@@ -38,7 +38,7 @@ export function prunableAmong(manifests: readonly Manifest[]): (one: Manifest) =
   const folders = new Set(manifests.flatMap(({ owner, file }) => (isManaged(owner) ? [dirname(file)] : [])));
   return (one) => {
     if (!hasPlainName(one)) return false;
-    if (isManaged(one.owner)) return one.owner.tool === 'argocd' || one.owner.deletes;
+    if (isManaged(one.owner)) return one.owner.tool === 'argocd' || one.owner.prunes;
     if (isPutAway(one)) return false;
     // its ApplicationSet deletes it
     const isOfRoot = one.group === 'kustomize.toolkit.fluxcd.io' && !folders.has(dirname(one.file));
@@ -52,6 +52,7 @@ export function isOfSet({ kind, madeBy }: Manifest): boolean {
 }
 
 const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
+const HOOK = 'argocd.argoproj.io/hook';
 
 /** `value` is the object as it was before. `isOwnerDeleted`: it goes because its owner does. */
 export function prunedOf(manifest: Manifest, value: unknown, because: string, isOwnerDeleted = false): Pruned {
@@ -80,17 +81,26 @@ export function withNamespaces(all: readonly Pruned[]): Pruned[] {
 
 /**
  * `Prune=false` keeps it, `Prune=confirm` asks first (Argo CD 2.14); both stand on the live object (fact 56). Where the Application itself is
- * deleted, `Delete` takes the place of `Prune`.
+ * deleted, `Delete` takes the place of `Prune`. A hook is never pruned (gitops-engine, `getSyncTasks`).
  */
 export function guardOf(value: unknown, owner: Owner | undefined, isOwnerDeleted = false): Guard | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
   if (!isJsonObject(metadata)) return undefined;
   const { annotations, labels } = metadata;
   if (owner?.tool === 'flux') return fluxGuardIn([annotations, labels], owner);
-  const options = (isJsonObject(annotations) ? textOf(annotations[SYNC_OPTIONS]) : undefined) ?? '';
-  const listed = options.split(',').map((option) => option.trim());
+  const hook = isJsonObject(annotations) ? textOf(annotations[HOOK]) : undefined;
+  if (!isOwnerDeleted && hook !== undefined && hook !== 'Skip') return HOOK;
+  const listed = syncOptionsOf(value);
   const word = isOwnerDeleted ? 'Delete' : 'Prune';
   return ([`${word}=false`, `${word}=confirm`] as const).find((one) => listed.includes(one));
+}
+
+/** What an object tells Argo CD about itself: `Prune=false`, `Force=true`. */
+export function syncOptionsOf(value: unknown): string[] {
+  const metadata = isJsonObject(value) ? value['metadata'] : undefined;
+  const annotations = isJsonObject(metadata) ? metadata['annotations'] : undefined;
+  const options = (isJsonObject(annotations) ? textOf(annotations[SYNC_OPTIONS]) : undefined) ?? '';
+  return options.split(',').map((option) => option.trim());
 }
 
 /**
@@ -105,7 +115,8 @@ function fluxGuardIn(marks: readonly unknown[], { label }: Owner): Guard | undef
   return isDisabled('reconcile') ? 'reconcile: disabled' : undefined;
 }
 
-function takenWith(manifest: Manifest, value: unknown): string | undefined {
+/** What is deleted with an object, by its kind and by what it says. */
+export function takenWith(manifest: Manifest, value: unknown): string | undefined {
   if (isArgoObject(manifest) && manifest.kind === 'Application')
     return applicationTargetOf(isJsonObject(value) ? value : {}).cascades
       ? 'everything that it deployed: it has the resources finalizer'

@@ -45,21 +45,39 @@ export function releasesIn(manifests: readonly Manifest[]): Manifest[] {
 }
 
 /**
- * Flux uninstalls a release before it installs it under another name or in another namespace (Flux, "HelmRelease", `releaseName`). `kept` has
- * each HelmRelease with what it is afterwards.
+ * Flux uninstalls a release before it installs it with another name, namespace, storage namespace or chart (helm-controller,
+ * `ReleaseTargetChanged`). `kept` has each HelmRelease with what it is afterwards.
  */
 export function uninstalled(kept: readonly Move[]): Pruned[] {
-  const nameOf = (one: Manifest): string =>
-    releasesOf(one)
-      .map(({ namespace, name }) => `${namespace ?? '?'}/${name}`)
-      .join('');
   const releases = kept.filter(({ before, after }) => before.installs && after.installs);
   return [...Map.groupBy(releases, ({ before }) => before)].flatMap(([manifest, moves]) => {
-    const [was, names] = [nameOf(manifest), moves.map(({ after }) => nameOf(after))];
-    if (names.includes(was)) return [];
-    const because = `Flux uninstalls release ${was}, and installs ${names[0] ?? ''}`;
+    const reasons = moves.map(({ after }) => whyInstalledAnew(manifest, after));
+    if (reasons.includes(undefined)) return [];
+    const because = `Flux uninstalls release ${releaseNameOf(manifest)}, and installs ${reasons[0] ?? ''}`;
     return [{ manifest, because, takes: takenFrom({ kind: RELEASE, group: '' }) ?? '' }];
   });
+}
+
+function whyInstalledAnew(before: Manifest, after: Manifest): string | undefined {
+  if (releaseNameOf(before) !== releaseNameOf(after)) return releaseNameOf(after);
+  const [was, is] = [mapOf(before.installs?.['spec']), mapOf(after.installs?.['spec'])];
+  const storage = textOf(is['storageNamespace']) ?? after.namespace;
+  if ((textOf(was['storageNamespace']) ?? before.namespace) !== storage)
+    return `it again with storageNamespace ${storage ?? '?'}`;
+  const [old, chart] = [chartNameOf(was), chartNameOf(is)];
+  const isInPlace = textOf(mapOf(is['upgrade'])['chartNameChangeStrategy']) === 'InPlaceUpdate';
+  return old === undefined || chart === undefined || old === chart || isInPlace ? undefined : `chart ${chart}`;
+}
+
+function releaseNameOf(one: Manifest): string {
+  const { namespace, name } = ofFlux(one, mapOf(one.installs?.['spec']));
+  return `${namespace ?? '?'}/${name}`;
+}
+
+/** Undefined where only the chart itself says its name: in a folder, or behind `chartRef`. */
+function chartNameOf(spec: JsonObject): string | undefined {
+  const { chart, sourceRef } = mapOf(mapOf(spec['chart'])['spec']);
+  return textOf(mapOf(sourceRef)['kind']) === 'HelmRepository' ? textOf(chart) : undefined;
 }
 
 /** Applications whose chart gets another release name. Most charts name their objects after it, claims too. */
@@ -128,7 +146,7 @@ function fluxOwner(one: Manifest): Pick<Manifest, 'owner'> {
   if (!isManaged(one.owner)) return {};
   const remote = textOf(mapOf(mapOf(mapOf(one.installs?.['spec'])['kubeConfig'])['secretRef'])['name']);
   const server = remote === undefined ? one.owner.server : `the cluster of Secret ${remote}`;
-  return { owner: { ...one.owner, label: labelOf(one), tool: 'flux', deletes: true, server } };
+  return { owner: { ...one.owner, label: labelOf(one), tool: 'flux', prunes: true, cascades: true, server } };
 }
 
 function mapOf(value: unknown): JsonObject {

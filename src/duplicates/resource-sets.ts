@@ -47,7 +47,8 @@ export function ownerOfMade(one: Manifest, around: Owner | undefined): Owner | u
   return {
     label: one.madeBy,
     tool: 'flux',
-    deletes: true,
+    prunes: true,
+    cascades: true,
     server,
     home,
     ...(cluster !== undefined && { cluster }),

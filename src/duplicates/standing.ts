@@ -1,5 +1,6 @@
-import { labelOf } from './deployments.ts';
-import type { Manifest } from './manifest.ts';
+import { installedAmong } from './chart-folders.ts';
+import { deploymentsOf, labelOf } from './deployments.ts';
+import type { Manifest, Owner } from './manifest.ts';
 import { isManaged } from './rivals.ts';
 
 /** Manifests before and after a change, as far as the cluster has their objects. */
@@ -19,12 +20,28 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
   const deployed = before.filter(({ owner }) => isManaged(owner));
   const wereDeployed = sameAsOneOf(deployed);
   const haveOwner = sameAsOneOf(deployed.filter(({ owner }) => owners.has(owner?.label)));
-  const isLeft = (one: Manifest): boolean => !isManaged(one.owner) && haveOwner(one);
+  const isInstalled = installedAmong(after);
+  const isLeft = (one: Manifest): boolean =>
+    !isManaged(one.owner) && haveOwner(one) && !(one.unrendered && isInstalled(one.unrendered.folder));
   return {
-    before: before.filter((one) => isManaged(one.owner) || !wereDeployed(one)),
+    before: pruningAsIn(
+      after,
+      before.filter((one) => isManaged(one.owner) || !wereDeployed(one)),
+    ),
     after: after.filter((one) => !isLeft(one)),
     isLeftBehind: sameAsOneOf(after.filter(isLeft)),
   };
+}
+
+/** An owner that begins to prune with this change may do so before it sees what the change takes away. */
+function pruningAsIn(after: readonly Manifest[], before: readonly Manifest[]): Manifest[] {
+  const keyOf = ({ label, home, server }: Owner): string => [label, home, server].join('\0');
+  const pruning = new Set(after.flatMap(deploymentsOf).flatMap(({ owner }) => (owner.prunes ? keyOf(owner) : [])));
+  return before.map((one) =>
+    one.owner?.prunes === false && pruning.has(keyOf(one.owner))
+      ? { ...one, owner: { ...one.owner, prunes: true } }
+      : one,
+  );
 }
 
 /** By names alone: a file that nobody deploys may name no namespace, and is in no cluster. */

@@ -19,10 +19,10 @@ export interface SwitchedOff {
  * Applications that somebody has switched off: another one deploys their folder, with others in it, and does not read them. They were taken
  * out of the `kustomization.yaml`, lie in a folder below that is not read, or have a name that is left out. `loose` are those that nothing
  * takes up. One that itself leads to others is kept: it may be the first one, which is applied by hand. `listings` are kustomizations that nobody in the input
- * deploys: a file beside those that one of them names is switched off too.
+ * deploys: a file beside those that one of them names is switched off too, and so is one that a kustomization names behind a `#`.
  */
 export function switchedOffAmong(
-  loose: readonly { readonly path: string; readonly one: Manifest }[],
+  loose: readonly { readonly path: string; readonly one: Manifest; readonly isCommentedOut: boolean }[],
   deployers: readonly Manifest[],
   listings: readonly ReadFolder[],
   foldersReadBy: (one: Manifest) => readonly ReadFolder[],
@@ -37,7 +37,7 @@ export function switchedOffAmong(
   const isLeft = (path: string, one: Manifest): boolean =>
     isWithin(path, one, folders) || (path === one.file && beside.has(dirname(path)));
   const off = loose
-    .filter(({ path, one }) => !reached.has(idOf(one)) && isLeft(path, one))
+    .filter(({ path, one, isCommentedOut }) => !reached.has(idOf(one)) && (isCommentedOut || isLeft(path, one)))
     .map(({ one }) => one)
     .filter((one) => (read.get(idOf(one)) ?? []).length === 0);
   const ids = new Set(off.map(idOf));

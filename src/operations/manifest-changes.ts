@@ -3,13 +3,13 @@ import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
 import { installedAmong } from '../duplicates/chart-folders.ts';
-import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
+import { labelOf } from '../duplicates/deployments.ts';
 import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
-import { hasPlainName, homeFolder, homeOf, type Surroundings } from '../duplicates/identity.ts';
+import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { foldersAround } from '../duplicates/layout.ts';
-import type { Manifest } from '../duplicates/manifest.ts';
+import { madeAnew, mayBeMadeAnew } from '../duplicates/made-anew.ts';
+import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { compareIdentities, identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
-import { readFrom } from '../duplicates/place.ts';
 import {
   isInSource,
   isOfSet,
@@ -27,6 +27,7 @@ import { isManaged } from '../duplicates/rivals.ts';
 import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
+import { abandonedIn, stuckIn } from './stuck-owners.ts';
 import { fewerIn, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
@@ -134,13 +135,29 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
         ...moved.map((one) => prunedOf(one.before, values.get(one.before), 'it is known by another identity now')),
         ...removed.map((one) => prunedOf(one, values.get(one), whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
+        ...(await forced(found.kept, before, after)),
         ...leaving
           .filter(({ manifest }) => !told.has(manifest) && hasPlainName(manifest))
-          .map(({ manifest, because }) => prunedOf(manifest, values.get(manifest), `${because}${orChart}`)),
+          .map((one) =>
+            prunedOf(one.manifest, values.get(one.manifest), `${one.because}${orChart}`, one.isOwnerDeleted),
+          ),
       ].filter(({ manifest }) => !isStuck(manifest)),
       new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
     ),
   };
+}
+
+async function forced(kept: readonly Move[], before: Scan, after: Scan): Promise<Pruned[]> {
+  const moves = kept.filter(mayBeMadeAnew);
+  const earlier = await valuesOf(
+    moves.map((one) => one.before),
+    before,
+  );
+  const later = await valuesOf(
+    moves.map((one) => one.after),
+    after,
+  );
+  return moves.flatMap((one) => madeAnew(one.after, earlier.get(one.before), later.get(one.after)));
 }
 
 /**
@@ -180,42 +197,6 @@ async function withOwners(before: Scan, found: readonly Pruned[], judged: Readon
 function rankOf({ manifest: { kind }, takes }: Pruned): number {
   if (takes === undefined) return 2;
   return kind === 'PersistentVolumeClaim' || kind === 'Namespace' ? 0 : 1;
-}
-
-/**
- * Owners that read a folder of the same repository as before, which is not there or names what is not there. Argo CD reports "app path does not
- * exist" and syncs nothing, Flux reports that the path is not found: neither prunes before it has built the folder. The same holds for the owners of
- * `broken`: objects whose file cannot be read any more.
- */
-function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): ReadonlySet<string> {
-  const deployments = before.manifests.flatMap(deploymentsOf);
-  // a copy in an archive reads nothing
-  const live = after.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)));
-  const failing = new Set(
-    live
-      .flatMap(deploymentsOf)
-      .map(readFrom)
-      .filter((key) => after.stuck.has(key)),
-  );
-  const lost = deployments.filter((one) => failing.has(readFrom(one)) && !before.stuck.has(readFrom(one)));
-  const stuck = new Set([...lost, ...broken].flatMap(({ owner }) => (isManaged(owner) ? owner.label : [])));
-  // an owner below it stays in the cluster; one that can still be read goes on with its own folder
-  const read = new Set(after.manifests.filter((one) => one.deploys).map(labelOf));
-  const unread = before.manifests.filter((one) => one.deploys && !read.has(labelOf(one)));
-  // a Set gives what is added while it is read
-  for (const label of stuck)
-    for (const one of unread)
-      if (one.owner?.label === label) for (const { owner } of deploymentsOf(one)) stuck.add(owner.label);
-  return stuck;
-}
-
-/** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */
-function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
-  const begun = before.manifests.flatMap(deploymentsOf).filter(({ owner }) => owner.begins !== undefined);
-  const [were, left] = [before, after].map(({ files }) => new Set(files.map(({ shown }) => homeFolder(shown))));
-  return new Set(
-    begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
-  );
 }
 
 /** What they make is not known here. */
@@ -280,6 +261,7 @@ function targetOf(value: unknown): ApplicationTarget {
 interface Leaving {
   readonly manifest: Manifest;
   readonly because: string;
+  readonly isOwnerDeleted?: boolean;
 }
 
 /**
@@ -294,19 +276,22 @@ function droppedByOne(
 ): Leaving[] {
   // an owner that nobody deploys does not change when its manifest goes
   const there = new Set(after.manifests.filter((one) => one.deploys).map(labelOf));
-  const unmoved = new Set(
-    before.manifests.filter((one) => one.deploys && !there.has(labelOf(one)) && !isPrunable(one)).map(labelOf),
-  );
+  const gone = before.manifests.filter((one) => one.deploys && !there.has(labelOf(one)));
+  const unmoved = new Set(gone.filter((one) => !isPrunable(one)).map(labelOf));
+  const deleted = new Set(gone.map(labelOf));
+  const deletes = ({ label, prunes, cascades, tool }: Owner): boolean =>
+    !unmoved.has(label) && (deleted.has(label) ? cascades : prunes || tool === 'argocd');
   const later = Map.groupBy(after.manifests, (one) => identityKey(one, surroundings));
   const earlier = Map.groupBy(before.manifests, (one) => identityKey(one, surroundings));
   return [...earlier].flatMap(([key, were]) => {
     const owners = new Set(were.flatMap(({ owner }) => owner?.label ?? []));
     const left = new Set((later.get(key) ?? []).flatMap(({ owner }) => owner?.label ?? []));
     const [still] = [...left].filter((label) => owners.has(label));
-    const manifest = were.find(({ owner }) => owner?.deletes && !left.has(owner.label) && !unmoved.has(owner.label));
-    return still === undefined || !manifest
-      ? []
-      : [{ manifest, because: `${manifest.owner?.label ?? ''} held it too, and drops it; ${still} still needs it` }];
+    const manifest = were.find(({ owner }) => owner && !left.has(owner.label) && deletes(owner));
+    if (still === undefined || !manifest?.owner) return [];
+    const isOwnerDeleted = deleted.has(manifest.owner.label);
+    const because = `${manifest.owner.label} held it too, and ${isOwnerDeleted ? 'is deleted' : 'drops it'}; ${still} still needs it`;
+    return [{ manifest, because, isOwnerDeleted }];
   });
 }
 

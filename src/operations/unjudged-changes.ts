@@ -10,7 +10,7 @@ export function mendedIn(before: Scan, after: Scan): string[] {
   const mended = after.manifests
     .flatMap(deploymentsOf)
     .filter((one) => before.stuck.has(readFrom(one)) && !after.stuck.has(readFrom(one)));
-  return [...new Set(mended.flatMap(({ owner }) => (owner.deletes ? owner.label : [])))];
+  return [...new Set(mended.flatMap(({ owner }) => (owner.prunes || owner.cascades ? owner.label : [])))];
 }
 
 /** Those of which there are fewer than before. */

@@ -1,0 +1,52 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isJsonObject, type JsonObject } from '../model/json.ts';
+import { dataOf } from './contents.ts';
+import type { Manifest } from './manifest.ts';
+import type { Move } from './moves.ts';
+import { syncOptionsOf, takenWith, type Pruned } from './prune.ts';
+import { isManaged } from './rivals.ts';
+import { textOf } from './spelled.ts';
+
+/** Fields of `spec` that the API server lets nobody change (Kubernetes, `ValidatePersistentVolumeClaimUpdate`, `ValidateStatefulSetUpdate`). */
+const FIXED: ReadonlyMap<string, readonly string[]> = new Map([
+  [
+    'PersistentVolumeClaim',
+    ['storageClassName', 'accessModes', 'volumeMode', 'volumeName', 'selector', 'dataSource', 'dataSourceRef'],
+  ],
+  ['StatefulSet', ['selector', 'serviceName', 'volumeClaimTemplates', 'podManagementPolicy']],
+]);
+
+/** Whether `madeAnew` needs the contents of both sides. */
+export function mayBeMadeAnew({ before, after }: Move): boolean {
+  return FIXED.has(after.kind) && isManaged(after.owner) && before.owner?.label === after.owner.label;
+}
+
+/**
+ * An object keeps its name, and its owner deletes it all the same, to make it again: Flux with `force` and Argo CD with `Force=true` do so
+ * where a change is refused. With `Replace=true` too, Argo CD does so for any change. Only what takes data along is given.
+ */
+export function madeAnew(manifest: Manifest, before: unknown, after: unknown): Pruned[] {
+  const [was, is] = [mapOf(dataOf(before)), mapOf(dataOf(after))];
+  const takes = takenWith(manifest, was);
+  const force = forceOf(manifest, is);
+  if (takes === undefined || force === undefined || isDeepStrictEqual(was, is)) return [];
+  const fixed = FIXED.get(manifest.kind)?.find(
+    (field) => !isDeepStrictEqual(mapOf(was['spec'])[field], mapOf(is['spec'])[field]),
+  );
+  if (fixed === undefined && !syncOptionsOf(is).includes('Replace=true')) return [];
+  const what = fixed === undefined ? 'it changes' : `spec.${fixed} cannot be changed`;
+  return [{ manifest, takes, because: `${what}, and with ${force} it is deleted and made again` }];
+}
+
+function forceOf({ owner }: Manifest, value: JsonObject): string | undefined {
+  if (owner?.tool === 'argocd') return syncOptionsOf(value).find((one) => one === 'Force=true');
+  const { annotations, labels } = mapOf(value['metadata']);
+  const isMarked = [annotations, labels].some(
+    (marks) => textOf(mapOf(marks)['kustomize.toolkit.fluxcd.io/force'])?.toLowerCase() === 'enabled',
+  );
+  return isMarked || owner?.forces ? 'force' : undefined;
+}
+
+function mapOf(value: unknown): JsonObject {
+  return isJsonObject(value) ? value : {};
+}

@@ -1,0 +1,69 @@
+import { normalize } from 'node:path/posix';
+import { isPutAway } from '../duplicates/apart.ts';
+import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
+import { homeFolder } from '../duplicates/identity.ts';
+import type { Manifest } from '../duplicates/manifest.ts';
+import { readFrom } from '../duplicates/place.ts';
+import { prunableAmong } from '../duplicates/prune.ts';
+import { isManaged } from '../duplicates/rivals.ts';
+import type { Scan } from './scan-manifests.ts';
+
+/**
+ * Owners that read a folder of the same repository as before, which is not there or names what is not there. Argo CD reports "app path does not
+ * exist" and syncs nothing, Flux reports that the path is not found: neither prunes before it has built the folder. The same holds for the owners of
+ * `broken`: objects whose file cannot be read any more.
+ */
+export function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): ReadonlySet<string> {
+  const deployments = before.manifests.flatMap(deploymentsOf);
+  // a copy in an archive reads nothing
+  const live = after.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)));
+  const failing = new Set(
+    live
+      .flatMap(deploymentsOf)
+      .map(readFrom)
+      .filter((key) => after.stuck.has(key)),
+  );
+  const lost = deployments.filter((one) => failing.has(readFrom(one)) && !before.stuck.has(readFrom(one)));
+  const stuck = new Set(
+    [...lost, ...leftWithoutFolder(before, after, live), ...broken].flatMap(({ owner }) =>
+      isManaged(owner) ? owner.label : [],
+    ),
+  );
+  // an owner below it stays in the cluster; one that can still be read goes on with its own folder
+  const read = new Set(live.map(labelOf));
+  const unread = before.manifests.filter((one) => one.deploys && !read.has(labelOf(one)));
+  // a Set gives what is added while it is read
+  for (const label of stuck)
+    for (const one of unread)
+      if (one.owner?.label === label) for (const { owner } of deploymentsOf(one)) stuck.add(owner.label);
+  return stuck;
+}
+
+/** One that a person has applied stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */
+function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manifest[]): Deployment[] {
+  const there = new Set(live.map(labelOf));
+  const isPrunable = prunableAmong(before.manifests);
+  const left = before.manifests.filter(
+    (one) => one.deploys && !there.has(labelOf(one)) && !isManaged(one.owner) && !isPrunable(one),
+  );
+  return left.flatMap(deploymentsOf).filter(({ path }) => {
+    const inner = normalize(`/${path}/`);
+    const folders = before.files.flatMap(({ shown }) => {
+      const at = `/${shown}`.indexOf(inner);
+      return at < 0 ? [] : shown.slice(0, at + inner.length - 1);
+    });
+    return (
+      folders.length > 0 &&
+      [...new Set(folders)].every((one) => !after.files.some(({ shown }) => shown.startsWith(one)))
+    );
+  });
+}
+
+/** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */
+export function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
+  const begun = before.manifests.flatMap(deploymentsOf).filter(({ owner }) => owner.begins !== undefined);
+  const [were, left] = [before, after].map(({ files }) => new Set(files.map(({ shown }) => homeFolder(shown))));
+  return new Set(
+    begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
+  );
+}

@@ -1,0 +1,140 @@
+import { describe, expect, it } from 'vitest';
+import {
+  application,
+  commitIn,
+  findingsOf,
+  flux,
+  folderOf,
+  manifest,
+  reportIn,
+  reportOf,
+  type Files,
+} from './folder.ts';
+
+/** Kinds of what the change deletes, and nothing keeps. */
+async function deletedBy(before: Files, after: Files): Promise<string[]> {
+  const root = folderOf({});
+  commitIn(root, before);
+  commitIn(root, after);
+  const { changes } = await reportIn(root, { changedSince: 'HEAD~1..HEAD' });
+  return (changes?.pruned ?? []).flatMap(({ manifest: { kind }, guard }) => (guard === undefined ? kind : []));
+}
+
+const CLAIM = 'PersistentVolumeClaim';
+const marked = (text: string, marks: string): string =>
+  text.replace('  labels:', `  annotations: {${marks}}\n  labels:`);
+const options = (text: string): string => `argocd.argoproj.io/sync-options: '${text}'`;
+const claim = (spec = '{storageClassName: slow}'): string =>
+  `${manifest('v1', CLAIM, 'data', 'influxdb')}spec: ${spec}\n`;
+const other = (name: string): string => manifest('v1', 'ConfigMap', name, 'influxdb');
+const cascading = (name: string): string =>
+  application(name, name).replace('  name:', '  finalizers: [resources-finalizer.argocd.argoproj.io]\n  name:');
+const plain = (name: string): string => application(name, name);
+const kustomization = (fields: string) => (name: string) => flux(name, name).replace('prune: true', fields);
+const without = (files: Files, name: string): Files =>
+  Object.fromEntries(Object.entries(files).filter(([file]) => file !== name));
+
+describe('an owner that is deleted, and one that drops a manifest, delete by different rules', () => {
+  it.each<[title: string, owner: (name: string) => string, marks: string, whenDeleted: boolean, whenDropped: boolean]>([
+    ['the finalizer, Prune=false', cascading, options('Prune=false'), true, false],
+    ['the finalizer, Delete=false', cascading, options('Delete=false'), false, true],
+    ['the finalizer, both marks', cascading, options('Prune=false,Delete=false'), false, false],
+    ['no finalizer', plain, '', false, true],
+    ['deletionPolicy Delete', kustomization('prune: false, deletionPolicy: Delete'), '', true, false],
+    ['deletionPolicy Orphan', kustomization('prune: true, deletionPolicy: Orphan'), '', false, true],
+    ['no prune', kustomization('prune: false'), '', false, false],
+  ])('two owners of a claim with %s', async (_, owner, marks, whenDeleted, whenDropped) => {
+    const held = marked(claim(), marks);
+    const root = owner('a').includes('argoproj') ? application('root', 'apps') : flux('root', 'apps');
+    const files = {
+      ...{ 'root.yaml': root, 'apps/a.yaml': owner('a'), 'apps/b.yaml': owner('b') },
+      ...{ 'a/c.yaml': held, 'b/c.yaml': held, 'a/x.yaml': other('x') },
+    };
+    expect((await deletedBy(files, without(files, 'apps/a.yaml'))).includes(CLAIM)).toBe(whenDeleted);
+    expect((await deletedBy(files, without(files, 'a/c.yaml'))).includes(CLAIM)).toBe(whenDropped);
+    const [found] = (await reportOf(files)).duplicates;
+    expect(found?.certainty).toBe(whenDeleted || whenDropped ? 'duplicate' : 'possible');
+    expect(found?.consequence.includes('this owner is deleted')).toBe(whenDeleted);
+    expect(found?.consequence.includes('no longer has the manifest')).toBe(whenDropped);
+  });
+});
+
+describe('a claim that keeps its name', () => {
+  const fast = claim('{storageClassName: fast}');
+  const larger = claim('{storageClassName: slow, resources: {requests: {storage: 2Gi}}}');
+  it.each<[title: string, owner: string, after: string, deleted: string[]]>([
+    ['another class, with force', kustomization('prune: false, force: true')('a'), fast, [CLAIM]],
+    [
+      'another class, with the mark of Flux',
+      flux('a', 'a'),
+      marked(fast, 'kustomize.toolkit.fluxcd.io/force: Enabled'),
+      [CLAIM],
+    ],
+    ['another class, with Force=true', plain('a'), marked(fast, options('Force=true')), [CLAIM]],
+    [
+      'another size, with Force=true and Replace=true',
+      plain('a'),
+      marked(larger, options('Force=true,Replace=true')),
+      [CLAIM],
+    ],
+    ['another size, with force', kustomization('prune: true, force: true')('a'), larger, []],
+    ['another class, without force', flux('a', 'a'), fast, []],
+  ])('and gets %s', async (_, owner, after, deleted) => {
+    const files = { 'apps/a.yaml': owner, 'a/c.yaml': claim() };
+    expect(await deletedBy(files, { ...files, 'a/c.yaml': after })).toEqual(deleted);
+  });
+});
+
+it.each<[fields: string, chart: string, deleted: string[]]>([
+  ['storageNamespace: flux-system', 'minio', ['HelmRelease']],
+  ['storageNamespace: influxdb', 'minio', []],
+  ['interval: 1h', 'minio-ce', ['HelmRelease']],
+  ['upgrade: {chartNameChangeStrategy: InPlaceUpdate}', 'minio-ce', []],
+])('a HelmRelease with %s and the chart %s', async (fields, chart, deleted) => {
+  const release = (more: string, name: string): Files => ({
+    'apps/a.yaml': flux('a', 'a'),
+    'a/r.yaml': `${manifest('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'db', 'influxdb')}spec: {${more}, chart: {spec: {chart: ${name}, sourceRef: {kind: HelmRepository, name: all}}}}\n`,
+  });
+  expect(await deletedBy(release('interval: 5m', 'minio'), release(fields, chart))).toEqual(deleted);
+});
+
+describe('what an owner reads, and whether it prunes, may change with the same commit', () => {
+  const files = {
+    'root.yaml': application('root', 'apps'),
+    'apps/a.yaml': cascading('a'),
+    'a/c.yaml': claim(),
+    'a/x.yaml': other('x'),
+  };
+
+  it('Flux that begins to prune deletes what the change takes away', async () => {
+    const after = { 'apps/a.yaml': flux('a', 'a'), 'a/x.yaml': other('x') };
+    const before = { ...after, 'apps/a.yaml': flux('a', 'a', false), 'a/c.yaml': claim() };
+    expect(await deletedBy(before, after)).toEqual([CLAIM]);
+  });
+
+  it('a folder that becomes a chart loses what stays beside Chart.yaml, and keeps what becomes a template', async () => {
+    const chart = { 'a/Chart.yaml': 'apiVersion: v2\nname: a\nversion: 1.0.0\n', 'a/templates/x.yaml': other('x') };
+    expect(await deletedBy(files, { ...without(files, 'a/x.yaml'), ...chart })).toEqual([CLAIM]);
+  });
+
+  it('a root that a person has applied deletes nothing when it goes to an archive with its folders', async () => {
+    const archived = Object.fromEntries(Object.entries(files).map(([file, text]) => [`archive/${file}`, text]));
+    expect(await deletedBy(files, archived)).toEqual([]);
+  });
+
+  it('a hook is not pruned', async () => {
+    const hook = marked(manifest('batch/v1', 'Job', 'migrate', 'influxdb'), 'argocd.argoproj.io/hook: PreSync');
+    expect(await deletedBy({ ...files, 'a/job.yaml': hook }, files)).toEqual([]);
+  });
+
+  it('an Application behind a # in a kustomization owns nothing', async () => {
+    const old = { 'ops/old.yaml': application('old', 'a'), 'ops/y.yaml': other('y') };
+    const listed = (line: string): Files => ({
+      ...files,
+      ...old,
+      'ops/kustomization.yaml': `resources:\n- y.yaml\n${line}\n`,
+    });
+    expect(await findingsOf(listed('# - old.yaml'))).toEqual([]);
+    expect(await findingsOf(listed('- old.yaml'))).not.toEqual([]);
+  });
+});
