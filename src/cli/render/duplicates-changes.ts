@@ -64,9 +64,7 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
   if ([moved, applications, pruned, handedOver, open].every((list) => list.length === 0))
     return [
       ...wrapped(
-        isWhole
-          ? `Since ${since}, no object has another name, and nothing would be deleted.`
-          : `Since ${since}, drctl found no new name and no deletion. It could not judge what is named below.`,
+        `Since ${since}, drctl found no new name and no deletion.${isWhole ? '' : ' It could not judge what is named below.'}`,
         width,
       ),
       '',
