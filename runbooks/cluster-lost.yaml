@@ -163,7 +163,7 @@ phases:
     title: Hand over
     steps:
       - id: note-claims
-        title: Tag each disk that you chose with the name of its claim
+        title: If you gave a disk to another claim, tag it so
         uses: ebs/note-claim
         when: params.ebs
         forEach: params.namespaces

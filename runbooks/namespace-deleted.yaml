@@ -168,7 +168,7 @@ phases:
     title: Hand over
     steps:
       - id: note-claims
-        title: Tag each disk that you chose with the name of its claim
+        title: If you gave a disk to another claim, tag it so
         uses: ebs/note-claim
         with: { namespace: '${{ params.namespace }}' }
       - id: hand-over

@@ -56,6 +56,7 @@ function nextLines(step: string): string[] {
 
 /** `NoSandbox` as `NO SANDBOX`: the state stands first on every screen. */
 function wordsOf(code: string): string {
+  if (code === 'DrivenByOther') return 'RUN IS BUSY';
   return code.replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ').toUpperCase();
 }
 

@@ -47,7 +47,8 @@ export class SandboxBreak extends BaseCommand {
 
 export class Drill extends BaseCommand {
   static override summary = 'Rehearse a disaster from beginning to end in a sandbox of its own';
-  static override description = 'On a terminal you answer its questions. Without one the scenario answers them.';
+  static override description =
+    'On a terminal you answer its questions. Without one the scenario answers them. A drill cannot be paused and continued: to practise that, use sandbox start and sandbox break.';
   static override args = {
     scenario: Args.string({ required: true, description: SCENARIO }),
   };

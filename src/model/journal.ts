@@ -120,6 +120,8 @@ export interface RunOpened extends Told {
   readonly driver: DriverRecord;
   readonly options: Json;
   readonly drill?: string;
+  /** The run of the same recovery before this one, which was aborted and has left something; and how many new volumes it has set aside. */
+  readonly after?: { readonly run: string; readonly setAside: number };
 }
 
 /** The driver as the journal knows them: who, from where. */

@@ -25,6 +25,8 @@ export interface PlannedStep {
   /** For `unknown`: until which step, and at most what. */
   readonly until?: string;
   readonly envelope?: readonly Scope[];
+  /** For `unknown`: it has nothing to do now, and the steps before it only protect or hold. */
+  readonly looksDone?: true;
   readonly evidence?: readonly Evidence[];
   /** For `blocked`: see `Planned`. */
   readonly lasting?: true | 'files' | 'name';
@@ -97,6 +99,11 @@ export interface PlanSummary {
 
 export function stepsOf(plan: Pick<Plan, 'phases'>): PlannedStep[] {
   return plan.phases.flatMap((phase) => [...phase.steps]);
+}
+
+/** Whether a person has to expect work, or a question, of it. */
+export function isOpen({ effect, looksDone }: Pick<PlannedStep, 'effect' | 'looksDone'>): boolean {
+  return effect !== 'satisfied' && !looksDone;
 }
 
 export function changesOf(step: Pick<PlannedStep, 'items'>): Change[] {

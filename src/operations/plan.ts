@@ -1,14 +1,12 @@
-import { digestOf } from '../model/digest.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Identity } from '../model/target.ts';
-import { isDrctlError } from '../model/errors.ts';
 import { expressionsOf } from '../engine/planning/cel.ts';
 import { environmentIn, environmentOf } from '../engine/planning/environment.ts';
 import type { LastRun } from '../engine/planning/plan.ts';
 import { IdentityGuard } from '../engine/cluster/identity.ts';
 import { planFor } from '../engine/runs/run.ts';
-import { foldRun } from '../journal/fold.ts';
 import type { RunStore } from '../ports/run-store.ts';
+import { earlierRunOf } from './earlier-run.ts';
 import { openSession, type Session, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import { toldOf } from '../model/told.ts';
@@ -61,32 +59,10 @@ async function lastRunOf(
   { cluster }: Identity,
   store: Pick<RunStore, 'runs' | 'read'>,
 ): Promise<LastRun | undefined> {
-  const parameters = digestOf(session.parameters);
-  for (const run of (await store.runs()).toReversed()) {
-    const state = foldRun(await linesOf(run, store));
-    const { opened, outcome } = state;
-    if (
-      opened?.runbook.name !== session.runbook.name ||
-      opened.target.name !== session.target.name ||
-      opened.target.identity.cluster.kubeSystemUid !== cluster.kubeSystemUid ||
-      opened.parameters.digest !== parameters
-    )
-      continue;
-    if (outcome !== 'succeeded' && outcome !== 'succeeded-with-exceptions') return undefined;
-    return {
-      onceDone: new Set(Object.values(state.steps).flatMap((step) => (step.end === 'done' ? [step.id] : []))),
-      env: environmentIn(state, environmentOf(session.parameters, session.target, session.impactAt)),
-    };
-  }
-  return undefined;
-}
-
-/** A damaged old run must not keep anybody from planning: it is simply not counted. */
-async function linesOf(run: string, store: Pick<RunStore, 'read'>) {
-  try {
-    return (await store.read(run)).lines;
-  } catch (error) {
-    if (isDrctlError(error)) return [];
-    throw error;
-  }
+  const state = await earlierRunOf(session, cluster.kubeSystemUid, store);
+  if (state?.outcome !== 'succeeded' && state?.outcome !== 'succeeded-with-exceptions') return undefined;
+  return {
+    onceDone: new Set(Object.values(state.steps).flatMap((step) => (step.end === 'done' ? [step.id] : []))),
+    env: environmentIn(state, environmentOf(session.parameters, session.target, session.impactAt)),
+  };
 }

@@ -133,7 +133,9 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   const own = at.waiting.get(claim.name);
   const instead = own ? `, and its own ${own.name} waits for it` : '';
   const from =
-    disk.snapshotId === undefined ? 'empty' : `from ${disk.snapshotId} (taken since, of no older volume that is there)`;
+    disk.snapshotId === undefined
+      ? 'as a new, empty disk'
+      : `from ${disk.snapshotId} (taken since, of no older volume that is there)`;
   const text = `Claim ${name} is on volume ${id}, which was made ${from} at ${disk.createTime}, after the disaster began${instead}`;
   return { state: 'bad', text, look };
 }

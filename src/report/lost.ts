@@ -1,4 +1,5 @@
 import type { RunState } from '../journal/fold.ts';
+import { shortRun } from '../model/short-run.ts';
 import { leftoversOf } from './leftovers.ts';
 
 /** Data that is not there although the run has ended, a sentence each. Of a run that brought nothing back, none. */
@@ -8,11 +9,25 @@ export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' |
   // somebody may have made a volume from a snapshot by hand: then only the last look knows
   const lost = (told.length > 0 ? told : state.proof.findings.flatMap((one) => one.lost ?? [])).map((one) => `${one}.`);
   const kept = leftoversOf(state).filter(({ kind }) => kind === 'volume').length;
-  if (kept === 0) return lost;
-  return [
-    ...lost,
-    `What was written to new volumes is not copied back. This run has set ${kept} aside, and kept ${kept === 1 ? 'it' : 'them'}.`,
+  const { run = '', setAside = 0 } = state.opened?.after ?? {};
+  const aside = [
+    ...(setAside === 0 ? [] : [asideText(`Run ${shortRun(run)}`, setAside)]),
+    ...(kept === 0 ? [] : [asideText('This run', kept)]),
   ];
+  if (aside.length === 0) return lost;
+  return [...lost, `What was written to new volumes is not copied back. ${aside.join(' ')}`];
+}
+
+function asideText(who: string, count: number): string {
+  return `${who} has set ${count} aside, and kept ${count === 1 ? 'it' : 'them'}.`;
+}
+
+/** Where the rest of what is left to do stands; undefined where no aborted run came before. */
+export function earlierText({ opened }: Pick<RunState, 'opened'>): string | undefined {
+  const name = opened?.after && shortRun(opened.after.run);
+  return (
+    name && `Run ${name} was aborted before this one. The snapshots and volumes that it left: drctl report ${name}`
+  );
 }
 
 /** Steps were left out, and then nothing was left to be looked at: that the others have ended says nothing of the data. */

@@ -260,3 +260,21 @@ ${steps}
     expect((await place.control.call('state')).claims).toHaveLength(11);
   }, 240_000);
 });
+
+test('after an aborted run the plan says what is done, and the end names what that run has left', async () => {
+  const first = await place.run([...RUN, '--until', 'writes'], { timeout: 180_000 });
+  const { run } = documentOf(first);
+  const name = run.slice(-4);
+  expect((await place.run(['status', run])).stdout).toMatch(/DONE +Put the claims back[^]*LOST +The last/);
+  assertCode(await place.run(['abort', run, '--because', 'start again']), 0);
+
+  const page = (await place.run(['plan', NAME, '--target', 'sandbox'])).stdout.replaceAll(/\s+/g, ' ');
+  expect(page).toContain('DONE Found done, and not repeated: Put claims back on their old volumes; Restore ZooKeeper');
+  expect(page).not.toMatch(/\d Restore ZooKeeper|is lost|name to type/);
+
+  const second = await place.run(['run', NAME, '--target', 'sandbox', '--yes'], { timeout: 180_000 });
+  assertCode(second, 0);
+  const end = second.stdout.replaceAll(/\s+/g, ' ');
+  expect(end).toContain(`not copied back. Run ${name} has set 11 aside`);
+  expect(end).toContain(`EARLIER Run ${name} was aborted before this one`);
+}, 400_000);

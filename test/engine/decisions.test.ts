@@ -154,6 +154,17 @@ describe('what an earlier step may still change', () => {
     expect(effects([phase('p', [], moving), phase('q', ['p'], step('b', 'blocked'))])[1]?.[1]).toBe('unknown');
   });
 
+  it.each<[title: string, earlier: PlannedStep, looksDone: boolean]>([
+    ['a hold that another phase ends', { ...moving, hold: 'later' }, true],
+    ['a hold that its own phase ends', { ...moving, hold: 'c' }, false],
+    ['any other change', moving, false],
+    ['a step that is not known yet', step('a', 'unknown'), false],
+  ])('with nothing to do now, behind %s, looks done or not', (_, earlier, looksDone) => {
+    const phases = [phase('p', [], earlier), phase('q', ['p'], step('b', 'satisfied'), step('c', 'satisfied'))];
+    const masked = maskEarlier(phases, boxes)[1]?.steps ?? [];
+    expect(masked.map((one) => [one.effect, one.looksDone ?? false])).toEqual(masked.map(() => ['unknown', looksDone]));
+  });
+
   it('a bare wait waits for whatever comes before it', () => {
     const wait = step('b', 'changes', [{ ...item('b'), ready: 0 }]);
     expect(effects([phase('p', [], moving, wait)], () => [])[1]?.[1]).toBe('unknown');

@@ -50,6 +50,7 @@ function stepJson(step: PlannedStep, kinds: Kinds): unknown {
       };
     }),
     ...(step.until !== undefined && { until: step.until }),
+    ...(step.looksDone && { looksDone: true }),
     ...(step.envelope && { envelope: step.envelope }),
     ...(step.evidence && { evidence: step.evidence }),
     ...(step.gate && { gate: step.gate }),

@@ -3,7 +3,7 @@ import { counted } from '../../model/counted.ts';
 import { shortRun } from '../../model/short-run.ts';
 import type { RunState } from '../../journal/fold.ts';
 import { leftoversOf, leftTitle, sortedLeftovers, type Leftover } from '../../report/leftovers.ts';
-import { lostIn } from '../../report/lost.ts';
+import { earlierText, lostIn } from '../../report/lost.ts';
 import { commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
 import { titleOf } from './status.ts';
 
@@ -17,6 +17,8 @@ export function leftText(run: string, state: RunState, look: Look): string {
   const lines = [
     ...headline(`${leftTitle(state).toUpperCase()}  ${titleOf(state)}`, `${isDrill ? 'DRILL' : 'run'} ${name}`, look),
     ...(left.length === 0 ? ['Nothing of this run. An earlier run has a report of its own: see drctl runs.'] : []),
+    ...section('EARLIER', [earlierText(state) ?? []].flat(), width),
+    ...(!isDrill && isOver(state) && left.some(({ kind }) => kind === 'switch') ? sinceLines(name, width) : []),
     ...(left.length > 0 && isDrill ? wrapped(OF_A_DRILL, width) : []),
     ...(left.length > 0 && !isDrill && !isOver(state) ? resumeLines(name, width) : []),
     ...[...alike.values()].flatMap((all) => ['', ...groupLines(all, width)]),
@@ -38,6 +40,16 @@ function resumeLines(name: string, width: number): string[] {
     ...wrapped('The run is not over. It switches on again itself what it has switched off:', width),
     ...commandWrapped(`drctl resume ${name}`, width, ''),
     ...wrapped('Use the commands below only if you give the run up:', width),
+  ];
+}
+
+function sinceLines(name: string, width: number): string[] {
+  return [
+    ...wrapped(
+      'This is how the run left things. A later run or a person may have set some back. What is off now:',
+      width,
+    ),
+    ...commandWrapped(`drctl status ${name}`, width, ''),
   ];
 }
 

@@ -4,7 +4,7 @@ import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
-import { changesOf, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
+import { changesOf, isOpen, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
 import { labelOfTarget, leaseText, minuteText, placeText } from './words.ts';
@@ -58,7 +58,8 @@ export function planSections(plan: Plan): (readonly [label: string, texts: reado
   const isIdle = steps.every((step) => step.effect === 'satisfied');
   return [
     ['BLOCKED', blockedTexts(plan, steps)],
-    ['WRONG', wrongTexts(steps)],
+    ['WRONG', wrongTexts(steps.filter(isOpen))],
+    ['DONE', isIdle ? [] : doneTexts(plan)],
     ['WILL DO', willDoTexts(plan)],
     ['WORST', isIdle ? [] : worstTexts(steps)],
     ['ASKS YOU', asksTexts(steps)],
@@ -99,9 +100,17 @@ function wrongTexts(steps: readonly PlannedStep[]): string[] {
   return limited([...alike.values()].map((steps) => `${most(steps)}.`));
 }
 
+/** Parts that an earlier run, or a person, has done. Without this line a reader fears that they are done again. */
+function doneTexts({ phases }: Plan): string[] {
+  const done = [...Map.groupBy(phases, ({ part, title }) => part ?? title)]
+    .map(([text, all]) => ({ text, steps: stepsOf({ phases: all }) }))
+    .filter(({ steps }) => !steps.some(isOpen) && steps.some(({ looksDone, gate }) => looksDone && gate !== undefined));
+  return done.length === 0 ? [] : [`Found done, and not repeated: ${done.map(({ text }) => text).join('; ')}.`];
+}
+
 /** The parts with something to do, numbered. */
 function willDoTexts({ phases }: Plan): string[] {
-  const open = phases.filter(({ steps }) => steps.some((step) => step.effect !== 'satisfied'));
+  const open = phases.filter(({ steps }) => steps.some(isOpen));
   const isBlocked = open.some(({ steps }) => steps.some(({ effect }) => effect === 'blocked'));
   return [...Map.groupBy(open, ({ part, title }) => part ?? title)].map(([text, all], at) => {
     const waits = isBlocked && !all.some(({ steps }) => steps.some(({ protects }) => protects));
@@ -114,11 +123,12 @@ function worstTexts(steps: readonly PlannedStep[]): string[] {
   const bad = worstDeeds(steps);
   const followed = consequenceLines(changes).map((line) => `${line.charAt(0).toUpperCase()}${line.slice(1)}`);
   const deletes = bad.some((deed) => deed.deletes);
-  const hidden = steps.filter(
+  const left = steps.filter((step) => !step.looksDone);
+  const hidden = left.filter(
     (step) => step.effect === 'unknown' && worstRisk((step.envelope ?? []).map(({ worst }) => worst)) === 'opaque',
   );
   return [
-    ...steps.flatMap(({ lost }) => lost ?? []),
+    ...left.flatMap(({ lost }) => lost ?? []),
     ...followed,
     ...bad.map(({ text }) => text),
     ...(hidden.length === 0 ? [] : [`drctl cannot see the effects of: ${hidden.map(({ title }) => title).join(', ')}`]),
@@ -174,7 +184,7 @@ const GATES = {
 
 /** The question about the plan itself included. */
 function asksTexts(steps: readonly PlannedStep[]): string[] {
-  const open = steps.filter((step) => step.effect !== 'satisfied');
+  const open = steps.filter(isOpen);
   if (open.length === 0) return [];
   const gates = Map.groupBy(gatesIn(steps), (gate) => gate);
   const confirms = (gates.get('confirm')?.length ?? 0) + 1;
@@ -196,7 +206,7 @@ function asksTexts(steps: readonly PlannedStep[]): string[] {
 function gatesIn(steps: readonly PlannedStep[]): NonNullable<PlannedStep['gate']>[] {
   const choices = new Set(steps.filter(({ gate }) => gate === 'choose').map(({ id }) => id));
   const asked = steps
-    .filter((step) => step.effect !== 'satisfied')
+    .filter(isOpen)
     .flatMap(({ phase, gate, until = '', envelope = [] }): [string, NonNullable<PlannedStep['gate']>][] => {
       if (gate) return [[`${phase} ${gate}`, gate]];
       const isRisky = worstRisk(envelope.map(({ worst }) => worst)) !== 'safe';

@@ -8,7 +8,7 @@ import type { RunResult } from '../../engine/runs/outcome.ts';
 import { doneChanges, hasEnded, lostChanges, type RunState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { leftoversOf, type Leftover } from '../../report/leftovers.ts';
-import { isUnseen, lostIn } from '../../report/lost.ts';
+import { earlierText, isUnseen, lostIn } from '../../report/lost.ts';
 import { commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
 import { proofLines } from './proof.ts';
 import { capitalised, sentence } from './sentence.ts';
@@ -49,6 +49,7 @@ export function resultText(result: RunResult, look: ResultLook): string {
     ),
     ...section('WAITS FOR', waitingTexts(state, isOver(state) ? [] : result.waitingFor), width),
     ...leftLines(state, width),
+    ...section('EARLIER', isOver(state) ? [earlierText(state) ?? []].flat() : [], width),
     ...nextLines(result, width),
   ];
   return `${lines.join('\n')}\n`;

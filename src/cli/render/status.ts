@@ -1,9 +1,10 @@
 import { shortRun } from '../../model/short-run.ts';
-import { hasEnded, lostChanges, type RunState, type StepState } from '../../journal/fold.ts';
+import { isTask } from '../../model/change.ts';
+import { doneChanges, hasEnded, lostChanges, type RunState, type StepState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { counted } from '../../model/counted.ts';
 import type { RunDriver } from '../../ports/run-store.ts';
-import { outcomeText } from '../../model/outcome.ts';
+import { isOver, outcomeText } from '../../model/outcome.ts';
 import { columns, commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
 import { proofLines } from './proof.ts';
 import { unfinishedLines } from './unfinished.ts';
@@ -29,6 +30,7 @@ export function statusText(run: string, state: RunState, held: RunDriver | undef
     ...(state.undoing === undefined ? [] : wrapped(undoingText(name, state.undoing), width)),
     ...(isStill(state, held) ? ['', 'Continue:', ...commandWrapped(`drctl resume ${name}`, width, '')] : []),
     ...questionLines(name, state, look),
+    ...(isOver(state) ? [] : soFarLines(state, width)),
     ...section('NOT KNOWN', lostTexts(steps), width),
     ...(isStill(state, held)
       ? unfinishedLines(state, width)
@@ -37,6 +39,23 @@ export function statusText(run: string, state: RunState, held: RunDriver | undef
     ...(state.proof ? ['PROOF', ...proofLines(state.proof.findings, width)] : []),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** For who takes over: the steps that a person was asked about are those that matter. */
+function soFarLines(state: RunState, width: number): string[] {
+  const asked = new Set(state.answers.map(({ step }) => step));
+  const done = Object.values(state.steps).filter((step) => step.end === 'done' && step.regressed === undefined);
+  const titles = done
+    .filter((step) => asked.has(step.id) && doneChanges(step).some((change) => !isTask(change)))
+    .map(({ id }) => titleOfStep(state, id));
+  return [
+    ...section('DONE', titles.length === 0 ? [] : [`${titles.join(' · ')}.`], width),
+    ...section(
+      'LOST',
+      done.flatMap(({ lost }) => (lost === undefined ? [] : `${lost}.`)),
+      width,
+    ),
+  ];
 }
 
 /** Why it stands still. What a question says that is still open is not said twice. */
@@ -108,14 +127,14 @@ function nowTexts(state: RunState, now: number): string[] {
 export function exceptionTexts(state: RunState): string[] {
   return state.exceptions.map(
     (one) =>
-      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'not set back,' : one.what} by ${one.by}: ${one.because}`,
+      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'not done again,' : one.what} by ${one.by}: ${one.because}`,
   );
 }
 
 /** What the run stopped at comes first: that was asked last. What is asked for later comes after it. */
 export function inOrder(questions: RunState['openQuestions']): RunState['openQuestions'] {
-  const isTask = ({ question }: (typeof questions)[number]): boolean => question.kind === 'task';
-  return [...questions.filter((one) => !isTask(one)).toReversed(), ...questions.filter(isTask)];
+  const isToDo = ({ question }: (typeof questions)[number]): boolean => question.kind === 'task';
+  return [...questions.filter((one) => !isToDo(one)).toReversed(), ...questions.filter(isToDo)];
 }
 
 /** A line for each, with the number by which `drctl answer` knows it; there it is laid out in full. */

@@ -1,6 +1,7 @@
-import { changeDigestOf, type Scope } from '../../model/change.ts';
+import { hasWayBack } from '../../changes/index.ts';
+import { changeDigestOf, isTask, type Scope } from '../../model/change.ts';
 import { labelOf } from '../../model/object-ref.ts';
-import { changesOf, type PlannedPhase, type PlannedStep } from '../../model/plan.ts';
+import { changesOf, isOpen, type PlannedPhase, type PlannedStep } from '../../model/plan.ts';
 import { losesData } from './foreseen.ts';
 
 /**
@@ -17,7 +18,16 @@ export function maskEarlier(
   for (const phase of phases) {
     const before = stepsBefore(phase, masked);
     const steps: PlannedStep[] = [];
-    for (const step of phase.steps) steps.push(maskStep(step, [...before, ...steps], touchesOf));
+    // the phase that ends a hold has work as soon as the hold is there
+    const endsHold = before.some(
+      ({ hold, effect }) => effect === 'changes' && phase.steps.some(({ id }) => id === hold),
+    );
+    for (const step of phase.steps) {
+      const earlier = [...before, ...steps];
+      const one = maskStep(step, earlier, touchesOf);
+      const looksDone = step.effect === 'satisfied' && one !== step && !endsHold && earlier.every(leavesAsItIs);
+      steps.push(looksDone ? { ...one, looksDone } : one);
+    }
     masked.set(phase.id, { ...phase, steps });
   }
   return [...masked.values()];
@@ -34,6 +44,14 @@ function stepsBefore(phase: PlannedPhase, masked: ReadonlyMap<string, PlannedPha
   };
   phase.needs.forEach(collect);
   return [...masked.values()].filter((one) => seen.has(one.id)).flatMap((one) => [...one.steps]);
+}
+
+/** Whether it gives later steps no work, apart from the step that ends its hold. No step takes back a kept volume or a snapshot. */
+function leavesAsItIs(step: PlannedStep): boolean {
+  if (step.effect === 'blocked') return false;
+  if (!isOpen(step) || step.hold !== undefined) return true;
+  const changes = changesOf(step);
+  return changes.length > 0 && changes.every((change) => isTask(change) || (step.protects && !hasWayBack(change)));
 }
 
 function maskStep(

@@ -52,7 +52,7 @@ export function cardOf(step: PlannedStep, { target, impactAt, recorder }: Surrou
       ? 'By hand: drctl did not do it'
       : recorder.state.opened?.drill === undefined
         ? reversibleOf(changes, drctlCommand('undo', shortRun(recorder.state.opened?.run ?? 'RUN'), step.id))
-        : 'Not needed: this is a drill',
+        : `In a real run: ${reversibleOf(changes)}`,
     whenNo: 'Does nothing of this step. The run pauses; drctl resume continues it',
     ...(gate?.decideBy !== undefined &&
       impactAt !== undefined && { decideBy: new Date(Date.parse(impactAt) + gate.decideBy).toISOString() }),
@@ -65,7 +65,8 @@ export function doesOf(changes: readonly Change[]): string[] {
   return [...followed, ...deedsOf(changes).map(({ text }) => text)];
 }
 
-function reversibleOf(changes: readonly Change[], command: string): string {
+/** A drill has no command: its sandbox goes with it. */
+function reversibleOf(changes: readonly Change[], command?: string): string {
   const worst = worstRisk(changes.map(({ risk }) => risk));
   const deleted = changes.filter(({ risk }) => risk === 'destructive');
   if (worst === 'destructive')
@@ -75,6 +76,7 @@ function reversibleOf(changes: readonly Change[], command: string): string {
   if (worst === 'opaque') return 'Not known: drctl cannot see the effects';
   const back = changes.filter((change) => hasWayBack(change)).length;
   if (back === 0) return 'Not by drctl';
-  const what = back === changes.length ? 'this step' : `${back} of the ${changes.length} changes`;
-  return `Undoes ${what}, unless somebody has changed the same fields: ${command}`;
+  const what = back === changes.length ? 'what this step wrote' : `${back} of the ${changes.length} changes`;
+  const text = `${what}, not what followed from it`;
+  return command === undefined ? `An undo sets back ${text}` : `Sets back ${text}: ${command}`;
 }

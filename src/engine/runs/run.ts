@@ -48,6 +48,7 @@ export interface OpenRequest extends RunRequest {
   /** `--alongside RUN --because`. */
   readonly alongside?: { readonly run: string; readonly because: string };
   readonly drill?: string;
+  readonly after?: NonNullable<RunOpened['after']>;
   /** Reads what the last look will compare with. Absent: the runbook recovers nothing. */
   readonly volumesBefore?: () => Promise<Recovered['before']>;
 }
@@ -237,6 +238,7 @@ async function open(request: OpenRequest, identity: Identity, volumes: Digest | 
     },
     ...toldOf(request),
     ...(request.drill !== undefined && { drill: request.drill }),
+    ...(request.after && { after: request.after }),
   };
   await context.recorder.record(opened);
   request.host.tell({
