@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readAccess } from './access.ts';
 import { isClusterRunning, startCluster } from './cluster.ts';
-import { argocdFolder, cloudNativePgFolder, veleroFolder } from './gitops/programs.ts';
+import { argocdFolder, cloudNativePgFolder, fluxFolder, veleroFolder } from './gitops/programs.ts';
 import { MissingPieces } from './missing.ts';
 import { findPieces } from './pieces.ts';
 import { isRunning, memoryOf, programsOf } from './processes.ts';
@@ -12,7 +12,7 @@ import { stopCluster } from './stop.ts';
 const usage = `npm run cluster -- build|start|stop|status [--dir DIRECTORY] [--controller-manager-qps N] [--gitops]
 
   A real Kubernetes control plane with three fake nodes, and moto for EC2, STS, IAM and S3, on loopback.
-  start builds what is not built yet; build does only that; build --gitops builds Argo CD, Velero and CloudNativePG too.
+  start builds what is not built yet; build does only that; build --gitops builds Flux, Argo CD, Velero and CloudNativePG too.
 `;
 
 const { values, positionals } = parseArgs({
@@ -47,7 +47,7 @@ async function build(): Promise<number> {
   const began = Date.now();
   const { binaries } = await findPieces(tell);
   if (values.gitops === true)
-    for (const folderOf of [cloudNativePgFolder, veleroFolder, argocdFolder]) tell(await folderOf(tell));
+    for (const folderOf of [fluxFolder, argocdFolder, veleroFolder, cloudNativePgFolder]) tell(await folderOf(tell));
   tell(`all there after ${seconds(began)}: ${dirname(binaries['kube-apiserver'])}`);
   return 0;
 }

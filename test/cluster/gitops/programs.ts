@@ -6,21 +6,23 @@ import { lastLine, MissingPieces } from '../missing.ts';
 
 /** What is built of a Go module beside this file, and what of its sources is kept with it. */
 interface Recipe {
-  readonly name: 'argocd' | 'velero' | 'cloudnative-pg';
-  readonly version: RegExp;
-  /** The variable that tells a program its version. */
-  readonly versionVariable: string;
-  readonly sources: string;
-  /** Files and flat folders. */
+  readonly name: 'argocd' | 'velero' | 'cloudnative-pg' | 'flux';
+  /** The variable that tells a program its version, and where go.mod says it. */
+  readonly version?: { readonly variable: string; readonly pattern: RegExp };
+  /** Go modules. */
+  readonly sources: readonly string[];
+  /** Files and flat folders of each of them. */
   readonly kept: readonly (readonly [from: string, to: string])[];
   readonly renamed: Readonly<Record<string, string>>;
 }
 
 const argocd: Recipe = {
   name: 'argocd',
-  version: /github\.com\/argoproj\/argo-cd\/v3 v(\S+)/,
-  versionVariable: 'github.com/argoproj/argo-cd/v3/common.version',
-  sources: 'github.com/argoproj/argo-cd/v3',
+  version: {
+    variable: 'github.com/argoproj/argo-cd/v3/common.version',
+    pattern: /github\.com\/argoproj\/argo-cd\/v3 v(\S+)/,
+  },
+  sources: ['github.com/argoproj/argo-cd/v3'],
   kept: [
     ['manifests/crds', 'crds'],
     ['manifests/base/config', 'config'],
@@ -33,9 +35,11 @@ const argocd: Recipe = {
 
 const velero: Recipe = {
   name: 'velero',
-  version: /github\.com\/vmware-tanzu\/velero (v\S+)/,
-  versionVariable: 'github.com/vmware-tanzu/velero/pkg/buildinfo.Version',
-  sources: 'github.com/vmware-tanzu/velero',
+  version: {
+    variable: 'github.com/vmware-tanzu/velero/pkg/buildinfo.Version',
+    pattern: /github\.com\/vmware-tanzu\/velero (v\S+)/,
+  },
+  sources: ['github.com/vmware-tanzu/velero'],
   kept: [
     ['config/crd/v1/bases', 'crds'],
     ['config/crd/v2alpha1/bases', 'crds'],
@@ -46,12 +50,21 @@ const velero: Recipe = {
 
 const cloudNativePg: Recipe = {
   name: 'cloudnative-pg',
-  version: /github\.com\/cloudnative-pg\/cloudnative-pg v(\S+)/,
-  versionVariable: 'github.com/cloudnative-pg/cloudnative-pg/pkg/versions.buildVersion',
-  sources: 'github.com/cloudnative-pg/cloudnative-pg',
+  version: {
+    variable: 'github.com/cloudnative-pg/cloudnative-pg/pkg/versions.buildVersion',
+    pattern: /github\.com\/cloudnative-pg\/cloudnative-pg v(\S+)/,
+  },
+  sources: ['github.com/cloudnative-pg/cloudnative-pg'],
   kept: [['config/crd/bases', 'crds']],
   // one file a processor, as in its image
   renamed: { manager: `operator/manager_${process.arch === 'x64' ? 'amd64' : process.arch}` },
+};
+
+const flux: Recipe = {
+  name: 'flux',
+  sources: ['source', 'kustomize', 'helm'].map((one) => `github.com/fluxcd/${one}-controller`),
+  kept: [['config/crd/bases', 'crds']],
+  renamed: {},
 };
 
 /**
@@ -72,6 +85,11 @@ export async function cloudNativePgFolder(tell?: Tell): Promise<string> {
   return folderOf(cloudNativePg, tell);
 }
 
+/** A folder with `source-controller`, `kustomize-controller` and `helm-controller`, and their CRDs; as above. */
+export async function fluxFolder(tell?: Tell): Promise<string> {
+  return folderOf(flux, tell);
+}
+
 async function folderOf(recipe: Recipe, tell: Tell | undefined): Promise<string> {
   const module = join(import.meta.dirname, recipe.name);
   const wanted = readFileSync(join(module, 'go.mod'), 'utf8');
@@ -85,12 +103,13 @@ async function folderOf(recipe: Recipe, tell: Tell | undefined): Promise<string>
 async function build(recipe: Recipe, wanted: string, into: string, tell: Tell): Promise<void> {
   tell(`building ${recipe.name} from source, once: five to fifteen minutes on two cores`);
   const cwd = join(import.meta.dirname, recipe.name);
-  const flags = `-s -w -X ${recipe.versionVariable}=${recipe.version.exec(wanted)?.[1] ?? ''}`;
+  const { version } = recipe;
+  const flags = version ? `-s -w -X ${version.variable}=${version.pattern.exec(wanted)?.[1] ?? ''}` : '-s -w';
   const args = ['build', '-trimpath', '-mod=readonly', '-buildvcs=false', '-o', `${into}/`, '-ldflags', flags, 'tool'];
   try {
     await withElapsed('building', tell, execa('go', args, { cwd }));
-    const { stdout } = await execa('go', ['list', '-m', '-f', '{{.Dir}}', recipe.sources], { cwd });
-    for (const [from, to] of recipe.kept) keep(join(stdout, from), join(into, to));
+    const { stdout } = await execa('go', ['list', '-m', '-f', '{{.Dir}}', ...recipe.sources], { cwd, lines: true });
+    for (const source of stdout) for (const [from, to] of recipe.kept) keep(join(source, from), join(into, to));
   } catch (error) {
     const howToGet = 'Its sources come from the Go module proxy (GOPROXY): see that it can be reached, and try again';
     throw missing(recipe.name, `it could not be built: ${lastLine(error)}`, howToGet);
