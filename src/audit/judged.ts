@@ -33,9 +33,9 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   const absent = isRecent ? missing.filter((claim) => !waits(claim, seen)) : missing;
   const [first] = absent;
   if (first !== undefined) {
-    const blind = seen.hidden.get('velero.io/Backup');
+    const blind = whyBlind(first, seen);
     if (blind !== undefined) return { isCopied: true, isSafe: false, text: `Whether a backup has them, ${blind}.` };
-    const some = absent.length < claims.length ? `${absent.length} of them ${absent.length === 1 ? 'has' : 'have'} no copy: ${namesOf(absent)}. ` : claims.length > 1 ? 'None of them has a copy. ' : ''; // prettier-ignore
+    const some = absent.length < claims.length ? `${absent.length} of them ${absent.length === 1 ? 'has' : 'have'} no known copy: ${namesOf(absent)}. ` : claims.length > 1 ? 'None of them has a known copy. ' : ''; // prettier-ignore
     return { isCopied: false, isSafe: false, text: `${some}${whyNot(first, seen)}` };
   }
   if (!oldest) return { isCopied: true, isSafe: true, text: '' };
@@ -47,8 +47,18 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   return { isCopied: isRecent, isSafe: false, text: `${text} ${doubt}` };
 }
 
+/** Copies of files and moved snapshots are objects of their own: without them a good backup looks empty. */
+function whyBlind(claim: Thing, { hidden, backups }: Seen): string | undefined {
+  const { namespace = '' } = claim.object.metadata;
+  const mayHave = backups.some(
+    (one) => concerns(one, namespace) && one.trouble === undefined && !one.isForeign && one.home !== namespace,
+  );
+  const kinds = ['Backup', ...(mayHave ? ['PodVolumeBackup', 'DataUpload'] : [])];
+  return kinds.map((kind) => hidden.get(`velero.io/${kind}`)).find((why) => why !== undefined);
+}
+
 function doubtOf(
-  { name, object, named, url }: DatedBackup,
+  { name, object, named, url, phase }: DatedBackup,
   claim: Thing,
   { snapshots, view }: Seen,
 ): string | undefined {
@@ -56,6 +66,9 @@ function doubtOf(
   // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)
   if (fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has a volume policy, which may leave disks out: see velero backup describe --details.`;
+  // the count also has snapshots of claims that were deleted since
+  if (phase === 'PartiallyFailed' && !named.has(key) && !snapshots.has(key))
+    return `Backup ${name} has failed in part, and does not say which disks it has: see velero backup describe --details.`;
   return doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
 }
 
@@ -127,6 +140,7 @@ function whyNot(claim: Thing, { backups, view, snapshots }: Seen): string {
   }
   const its = `The newest backup of ${namespace}, ${newest.name},`;
   if (newest.isForeign) return `${its} was not made on this cluster, and may have the data of another one.`;
+  if (newest.broken.has(keyOfClaim(claim))) return `${its} has not copied claim ${name}: that part did not complete.`;
   if (newest.disks === 0) return `${its} has no copy of any disk.`;
   if (newest.trouble !== undefined) return `${its} cannot be restored: ${newest.trouble}.`;
   if (newest.home === namespace) return `${its} lies in this namespace, and goes with it.`;

@@ -57,7 +57,7 @@ export const READS: readonly AuditRead[] = [
     isWanted: ({ metadata }) => metadata.name === 'argocd-cm',
   },
   { versions: ['velero.io/v1'], kind: 'Backup', tells: BACKUP },
-  { versions: ['velero.io/v1'], kind: 'BackupStorageLocation', tells: BACKUP, isExtra: true },
+  { versions: ['velero.io/v1'], kind: 'BackupStorageLocation', tells: BACKUP },
   { versions: ['velero.io/v1'], kind: 'Schedule', tells: 'whether backups are still made', isExtra: true },
   {
     versions: ['argoproj.io/v1alpha1'],
@@ -72,7 +72,7 @@ export const READS: readonly AuditRead[] = [
     isExtra: true,
   },
   { versions: ['velero.io/v1'], kind: 'PodVolumeBackup', tells: 'whether backups have the files of volumes' },
-  { versions: ['velero.io/v2alpha1'], kind: 'DataUpload', tells: BACKUP, isExtra: true },
+  { versions: ['velero.io/v2alpha1'], kind: 'DataUpload', tells: BACKUP },
   { versions: ['snapshot.storage.k8s.io/v1'], kind: 'VolumeSnapshot', tells: BACKUP, isExtra: true },
   { versions: ['snapshot.storage.k8s.io/v1'], kind: 'VolumeSnapshotContent', tells: BACKUP, isExtra: true },
   { versions: ['snapshot.storage.k8s.io/v1'], kind: 'VolumeSnapshotClass', tells: BACKUP, isExtra: true },

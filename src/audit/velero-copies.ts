@@ -23,6 +23,8 @@ export interface DatedBackup extends BackupFacts {
   readonly url?: string;
   /** By the key of a claim: copies that say which disk they are of. */
   readonly named: ReadonlySet<string>;
+  /** Claims whose files it began to copy, without success. No snapshot that it counts is of them. */
+  readonly broken: ReadonlySet<string>;
   /** Copies that do not say it. */
   readonly unnamed: number;
   /** Disks of which these can be. */
@@ -39,13 +41,12 @@ const ENDED = new Set(['Completed', 'PartiallyFailed']);
 export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>): DatedBackup[] {
   const isForeign = foreignIn(view, !hidden.has('velero.io/Schedule'));
   const claims = new Map(disksIn(view).map((claim) => [keyOfClaim(claim), claim]));
-  const completed = ['PodVolumeBackup', 'DataUpload']
+  const begun = ['PodVolumeBackup', 'DataUpload']
     .flatMap((kind) => view.ofKind('velero.io', kind))
-    .filter(({ object }) => textAt(object, 'status', 'phase') === 'Completed')
     // Velero also copies the files of an emptyDir, and names no claim then
     .filter((one) => one.object.kind === 'DataUpload' || claimIn(one) !== undefined)
     .filter((one) => !isOfAnotherClaim(one, claims));
-  const parts = Map.groupBy(completed, ({ object }) => object.metadata.labels?.['velero.io/backup-name']);
+  const parts = Map.groupBy(begun, ({ object }) => object.metadata.labels?.['velero.io/backup-name']);
   const disks = disksIn(view).filter((claim) => canBeCopied(claim, view));
   return view
     .ofKind('velero.io', 'Backup')
@@ -54,10 +55,14 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
       const at = Date.parse(facts.startedAt ?? '');
       const isOver = Date.parse(facts.expiration ?? '') < view.now;
       if (Number.isNaN(at) || isOver || !ENDED.has(facts.phase)) return [];
-      const copies = copiesIn(facts, parts.get(facts.name) ?? []);
-      const countable = disks.filter(
-        (claim) => includes({ ...facts, at, object: one.object }, claim, view) && !copies.named.has(keyOfClaim(claim)),
-      ).length;
+      const own = parts.get(facts.name) ?? [];
+      const copies = copiesIn(facts, own.filter(isCompleted));
+      const failing = own.filter((part) => !isCompleted(part));
+      // a volume whose files are to be copied gets no snapshot; one that was to be moved away has had one
+      const byFiles = new Set(failing.filter(({ object }) => object.kind === 'PodVolumeBackup').map(claimIn));
+      const countable = disks
+        .filter((claim) => includes({ ...facts, at, object: one.object }, claim, view))
+        .filter((claim) => !copies.named.has(keyOfClaim(claim)) && !byFiles.has(keyOfClaim(claim))).length;
       return [
         {
           ...facts,
@@ -65,6 +70,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
           isForeign: isForeign(facts),
           ...copies,
           at,
+          broken: new Set(failing.flatMap((part) => claimIn(part) ?? [])),
           countable,
           failed: failedIn(one),
           object: one.object,
@@ -90,6 +96,10 @@ function foreignIn(view: ClusterView, areSchedulesKnown: boolean): (backup: Back
     (own.some((one) => one.startedAt !== undefined && one.startedAt < startedAt) ||
       readOnly.some(({ metadata }) => metadata.name === location) ||
       (areSchedulesKnown && schedule !== undefined && !schedules.has(schedule)));
+}
+
+function isCompleted({ object }: Thing): boolean {
+  return textAt(object, 'status', 'phase') === 'Completed';
 }
 
 /** What moved a snapshot away is counted by the backup too; what copied files is not. */
@@ -154,10 +164,9 @@ export function hasCopy(backup: DatedBackup, claim: Thing, view: ClusterView): b
   const { namespace } = claim.object.metadata;
   if (backup.trouble !== undefined || backup.isForeign || backup.home === namespace || !includes(backup, claim, view))
     return false;
-  return (
-    backup.named.has(keyOfClaim(claim)) ||
-    (canBeCopied(claim, view) && isWhole(backup) && !staysOnDisk(backup, claim, view))
-  );
+  if (backup.named.has(keyOfClaim(claim))) return true;
+  if (backup.broken.has(keyOfClaim(claim))) return false;
+  return canBeCopied(claim, view) && isWhole(backup) && !staysOnDisk(backup, claim, view);
 }
 
 /** Whether the snapshot that it has of this claim is kept inside the storage of the disk itself. */

@@ -18,7 +18,7 @@ describe('a disk counts as copied only where the backup can have it', () => {
 
   it.each(['efs.csi.aws.com', 'nfs', 'local'])('not a folder of a server: %s', async (source) => {
     const dangers = await dangersIn(...two, ...disk('shop/share', source), backup('all', ['*'], csi(3)));
-    expect(dangers).toEqual([expect.stringContaining('1 of them has no copy: share.')]);
+    expect(dangers).toEqual([expect.stringContaining('1 of them has no known copy: share.')]);
   });
 
   it('not a disk whose driver has no VolumeSnapshotClass', async () => {
@@ -35,6 +35,39 @@ describe('a disk counts as copied only where the backup can have it', () => {
     // Velero counts the same snapshot a second time, as an operation of its plugin
     expect(await dangersIn(...two, backup('all', [], { ...csi(1), backupItemOperationsCompleted: 1 }))).toHaveLength(1);
   });
+
+  describe('snapshots of claims that were deleted since are counted too', () => {
+    const failed = (kind: string, claim: string): KubeObject =>
+      make(`velero.io/v1 ${kind} velero/x`, {
+        labels: { 'velero.io/backup-name': 'all' },
+        annotations: { 'velero.io/pvc-name': claim },
+        spec: { pod: { namespace: 'shop', name: 'web' } },
+        status: { phase: 'Failed' },
+      });
+
+    it.each(['PodVolumeBackup', 'DataUpload'])('so none counts for a disk whose %s has failed', async (kind) => {
+      const dangers = await dangersIn(...two, backup('all', [], csi(2)), failed(kind, 'a'));
+      expect(dangers).toEqual([expect.stringMatching(/no known copy: a\..*has not copied claim a/)]);
+    });
+
+    it('so the count of a backup that has failed in part proves nothing', async () => {
+      const objects = [...places, location, ...two, backup('all', [], { ...csi(2), phase: 'PartiallyFailed' })];
+      const { weaknesses } = await audit(stillWorld({ objects, now: NOW }));
+      expect(weaknesses).toMatchObject([
+        { severity: 'warning', text: expect.stringContaining('failed in part') as string },
+      ]);
+    });
+  });
+
+  it.each(['PodVolumeBackup', 'DataUpload', 'BackupStorageLocation'])(
+    'nothing is said to be absent, or safe, without the right to list %s',
+    async (kind) => {
+      const objects = [...places, location, ...two, backup('all', [], csi(kind === 'BackupStorageLocation' ? 2 : 0))];
+      const { weaknesses, unseen } = await audit(stillWorld({ objects, now: NOW, forbidden: [kind] }));
+      expect(weaknesses.filter(({ text }) => text.includes('no copy'))).toEqual([]);
+      expect(unseen).toEqual([expect.stringContaining('you may not list')]);
+    },
+  );
 
   it('where the backup names it, whatever its driver', async () => {
     const labels = { 'velero.io/backup-name': 'all' };
@@ -54,7 +87,7 @@ describe('a disk counts as copied only where the backup can have it', () => {
     const one = { backupItemOperationsCompleted: 1 };
     expect(await dangersIn(...disk('shop/a'), moved, backup('all', [], one))).toEqual([]);
     expect(await dangersIn(...two, moved, backup('all', [], one))).toEqual([
-      expect.stringContaining('1 of them has no copy: b.'),
+      expect.stringContaining('1 of them has no known copy: b.'),
     ]);
   });
 
@@ -100,7 +133,7 @@ describe('a disk that the settings of the backup leave out has no copy, however 
     ['by an expression', { labelSelector: { matchExpressions: [{ key: 'app', operator: 'In', values: ['db'] }] } }],
   ])('%s', async (_, spec) => {
     expect(await dangersIn(...db, ...other, backup('all', ['*'], csi(2), spec))).toEqual([
-      expect.stringMatching(/has no copy: b\. .*leaves claim b out/),
+      expect.stringMatching(/has no known copy: b\. .*leaves claim b out/),
     ]);
     expect(await dangersIn(...db, backup('all', ['*'], csi(1), spec))).toEqual([]);
   });
@@ -117,7 +150,7 @@ describe('a disk that the settings of the backup leave out has no copy, however 
   it('by the label of Velero', async () => {
     const hidden = labelled('b', { 'velero.io/exclude-from-backup': 'true' });
     expect(await dangersIn(...db, ...hidden, backup('all', ['*'], csi(2)))).toEqual([
-      expect.stringContaining('has no copy: b.'),
+      expect.stringContaining('has no known copy: b.'),
     ]);
   });
 });

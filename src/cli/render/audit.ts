@@ -24,7 +24,7 @@ export function auditText(found: AuditedCluster, width: number, isAll = false): 
       ? ['NOT SEEN, and so not judged:', ...unseen.flatMap((one) => wrapped(one, width, '  ', '    ')), '']
       : []),
     ...(extra.length > 0
-      ? ['With more rights it also sees:', ...extra.flatMap((one) => wrapped(one, width, '  ', '    ')), '']
+      ? ['With more rights or access it also sees:', ...extra.flatMap((one) => wrapped(one, width, '  ', '    ')), '']
       : []),
     ...(only && only.elsewhere.length > 0 ? [...wrapped(elsewhereText(only.elsewhere), width), ''] : []),
     ...wrapped(
