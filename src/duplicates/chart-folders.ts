@@ -2,8 +2,9 @@ import { normalize } from 'node:path/posix';
 import { isJsonObject } from '../model/json.ts';
 import { deploymentsOf } from './deployments.ts';
 import type { Manifest } from './manifest.ts';
+import { parseText } from './parse.ts';
 import { takenFrom } from './prune.ts';
-import { textOf } from './spelled.ts';
+import { mapsAt, textOf } from './spelled.ts';
 
 /** Tells whether an Application or a HelmRelease among these manifests installs the chart in a folder. */
 export function installedAmong(manifests: readonly Manifest[]): (folder: string) => boolean {
@@ -31,6 +32,13 @@ export function dataKindsIn(template: string): string[] {
     return takenFrom({ kind, group }) !== undefined || OWNERS.has(kind) ? [kind] : [];
   });
   return [...new Set(kinds)];
+}
+
+/** Of a `Chart.yaml`, each by the name after which its objects are called. */
+export function dependenciesIn(text: string): string[] {
+  const chart = parseText(text).documents[0]?.value;
+  if (!isJsonObject(chart)) return [];
+  return mapsAt(chart, 'dependencies').flatMap(({ alias, name }) => textOf(alias) ?? textOf(name) ?? []);
 }
 
 const OWNERS: ReadonlySet<string> = new Set(['StatefulSet', 'Application', 'ApplicationSet', 'HelmRelease']);

@@ -54,6 +54,8 @@ export interface Duplicate {
   /** Why these are one object, where the texts do not show it; and what follows. */
   readonly because: readonly string[];
   readonly consequence: string;
+  /** The owner that cannot sync because of it, where that one prunes. */
+  readonly stops?: string;
 }
 
 interface Judging {
@@ -85,7 +87,9 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
     isOfOneSet(collision) ||
     (isOneManifest(collision) && !loss.isNone) ||
     isRefused(collision);
+  const { owner } = collision.manifests[0] ?? {};
   return {
+    ...(isRefused(collision) && owner?.prunes && { stops: owner.label }),
     place: collision.place,
     group: collision.group,
     kind: collision.kind,

@@ -1,7 +1,9 @@
 import { isJsonObject } from '../model/json.ts';
 import { applicationTargetOf } from './application.ts';
+import { deploymentsOf } from './deployments.ts';
 import { identityOf, type Surroundings } from './identity.ts';
-import type { Manifest } from './manifest.ts';
+import type { Manifest, Owner } from './manifest.ts';
+import { isManaged } from './rivals.ts';
 
 /** An object that was known by another identity before: to the API server, one is deleted and another made. */
 export interface Move {
@@ -12,6 +14,8 @@ export interface Move {
 export interface IdentityDifference {
   readonly moved: readonly Move[];
   readonly removed: readonly Manifest[];
+  /** Those of `removed` that another cluster gets under the same name. */
+  readonly elsewhere: ReadonlySet<Manifest>;
   /** Manifests of one identity before and after; of several on a side, each with each. */
   readonly kept: readonly Move[];
 }
@@ -27,14 +31,42 @@ export function compareIdentities(
   const later = Map.groupBy(after, keyOf);
   const removed = [...earlier].flatMap(([key, [first]]) => (later.has(key) || !first ? [] : [first]));
   const added = [...later].flatMap(([key, [first]]) => (earlier.has(key) || !first ? [] : [first]));
-  const paired = pairs(removed, added);
+  const all = pairs(removed, added);
+  const leaves = leavingAmong(after, surroundings);
+  const elsewhere = new Set(all.filter((one) => keepsName(one, surroundings) && leaves(one)).map((one) => one.before));
+  // nobody makes what nobody deploys
+  const isPutAside = (one: Move): boolean =>
+    isManaged(one.before.owner) &&
+    !isManaged(one.after.owner) &&
+    !one.after.unrendered &&
+    !keepsName(one, surroundings);
+  const paired = all.filter((one) => !elsewhere.has(one.before) && !isPutAside(one));
   const gone = new Set(paired.map((one) => one.before));
   return {
     moved: paired.filter((one) => !keepsName(one, surroundings)),
     removed: removed.filter((one) => !gone.has(one)),
+    elsewhere,
     kept: [...later].flatMap(([key, ours]) =>
       ours.flatMap((one) => (earlier.get(key) ?? []).map((was) => ({ before: was, after: one }))),
     ),
+  };
+}
+
+/**
+ * Tells whether an object leaves a cluster that is still deployed to, for another one. A folder of a cluster that gets another name is no such
+ * case. Nor is an owner that is sent elsewhere itself: it leaves its objects behind.
+ */
+function leavingAmong(after: readonly Manifest[], surroundings: Surroundings): (move: Move) => boolean {
+  const ownerKey = ({ label, home, server, cluster }: Owner): string => [label, home, server, cluster].join('\0');
+  const placeOf = (one: Manifest): string => identityOf(one, surroundings).place;
+  const places = new Set(after.filter(({ owner }) => isManaged(owner)).map(placeOf));
+  const owners = new Set(after.flatMap(deploymentsOf).map(({ owner }) => ownerKey(owner)));
+  return ({ before, after: now }) => {
+    const [from, to] = [before.owner, now.owner];
+    if (!isManaged(from) || !isManaged(to) || placeOf(before) === placeOf(now)) return false;
+    const isSentElsewhere =
+      from.label === to.label && !owners.has(ownerKey(from)) && (from.tool === 'argocd' || from.home === to.home);
+    return !isSentElsewhere && (places.has(placeOf(before)) || owners.has(ownerKey(from)));
   };
 }
 

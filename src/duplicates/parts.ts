@@ -9,7 +9,7 @@ import { foldersAround, inRepository, layoutOf, type Layout } from './layout.ts'
 import type { Manifest, Owner, Patch } from './manifest.ts';
 import { NO_NAMING } from './naming.ts';
 import { isSet, madeBy } from './sets.ts';
-import { isChartFile } from './roles.ts';
+import { chartsAmong } from './roles.ts';
 import { settingsOf } from './settings.ts';
 import { overridden, type SourceOverrides } from './source-overrides.ts';
 
@@ -66,8 +66,7 @@ export function partsOf({
   const used = new Set(kustomizations.flatMap((one) => [...one.resources, ...one.components, ...one.parts]));
   const plain = [...byFile.keys()].filter((file) => !used.has(file));
   const isKustomization = (folder: string): boolean => byFolder.has(folder);
-  const charts = new Set(files.filter(isChartFile).map((file) => dirname(normalize(file))));
-  const isChart = (folder: string): boolean => charts.has(folder);
+  const isChart = chartsAmong(files);
   const parts = new Set(kustomizations.flatMap((one) => [...one.parts]));
   const objects = [...byFile.keys()].filter((file) => !parts.has(file) || !used.has(file));
   const others = [...files, ...kustomizations.map((one) => one.file)];
@@ -91,11 +90,7 @@ export function partsOf({
     const objects = kustomization ? kustomize.build(kustomization) : (byFile.get(path) ?? []);
     return objects.some(isSet) ? objects.flatMap(withMade) : objects;
   };
-  // a folder with a kustomization is built as a whole, or not at all; around all that was given, it is no such folder
-  const leaving = new Set(kustomizations.map((one) => one.folder));
-  for (const path of ['.', ...given]) leaving.delete(normalize(path));
-  const isLeftOut = (path: string): boolean =>
-    !byFolder.has(path) && leaving.size > 0 && foldersAround(path).some((folder) => leaving.has(folder));
+  const isLeftOut = leftOutAmong(byFolder, given);
   return {
     layout,
     tops: [...plain, ...rootsOf(kustomizations, byFolder, used)].filter(
@@ -131,6 +126,16 @@ export function partsOf({
     problems: () => kustomize.problems,
     notSeen: () => [...notSeen.values()],
   };
+}
+
+/** A folder with a kustomization is built as a whole, or not at all. Around all that was given, it is no such folder. */
+function leftOutAmong(
+  byFolder: ReadonlyMap<string, Kustomization>,
+  given: readonly string[],
+): (path: string) => boolean {
+  const leaving = new Set(byFolder.keys());
+  for (const path of ['.', ...given]) leaving.delete(normalize(path));
+  return (path) => !byFolder.has(path) && leaving.size > 0 && foldersAround(path).some((folder) => leaving.has(folder));
 }
 
 /** Each once, by file and reason. */

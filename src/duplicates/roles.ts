@@ -10,6 +10,12 @@ export function isChartFile(file: string): boolean {
   return basename(file) === 'Chart.yaml';
 }
 
+/** Tells whether a folder is that of a chart. */
+export function chartsAmong(files: readonly string[]): (folder: string) => boolean {
+  const charts = new Set(files.filter(isChartFile).map((file) => dirname(normalize(file))));
+  return (folder) => charts.has(folder);
+}
+
 /** Whether a file of this name may say that others are its input. */
 export function isRendererFile(file: string): boolean {
   return isKustomizationFile(file) || isChartFile(file);

@@ -86,16 +86,19 @@ export async function findDuplicates(input: DuplicatesInput, access: ManifestAcc
   const earlier = excluding(await access.revision(range.from, paths), patterns);
   const before = await scanAll(input.roots, earlier.files);
   const changes = await compareScans(before, scan, surroundingsOf(input, scan));
+  const were = (await explained(before, input)).duplicates;
+  const stopped = new Set(duplicates.map(({ stops }) => stops));
+  const freed = were.flatMap(({ stops }) => (stops === undefined || stopped.has(stops) ? [] : stops));
   const old = new Set(
     before.unreadable.filter((one) => one.reason !== NOTHING).map(({ file, reason }) => `${file}\0${reason}`),
   );
   return {
     ...report,
-    duplicates: excused(report.duplicates, wasThere((await explained(before, input)).duplicates), 'old').toSorted(
+    duplicates: excused(report.duplicates, wasThere(were), 'old').toSorted(
       (a, b) => (a.passes ? 1 : 0) - (b.passes ? 1 : 0),
     ),
     unreadable: excused(report.unreadable, ({ file, reason }) => old.has(`${file}\0${reason}`), 'old'),
-    changes: { ...changes, since: range.from },
+    changes: { ...changes, mended: [...new Set([...changes.mended, ...freed])], since: range.from },
   };
 }
 

@@ -28,7 +28,7 @@ import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
-import { fewerIn, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
+import { fewerIn, goneDependencies, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
 export interface RedirectedApplication extends Move {
@@ -56,7 +56,7 @@ export interface ManifestChanges {
   readonly renamedReleases: readonly string[];
   /** What holds data and has gone, and of which drctl found nobody who deploys it. Somebody outside of the input may. */
   readonly ownerless: readonly Manifest[];
-  /** Templates that are gone from a chart, and that made something with data: `charts/shop/templates/pvc.yaml (PersistentVolumeClaim)`. */
+  /** Templates that are gone from a chart, and that made something with data: `charts/shop/templates/pvc.yaml (PersistentVolumeClaim)`. Dependencies too. */
   readonly templates: readonly string[];
   /** Charts and remote bases that fewer kustomizations name than before. What they made was never seen. */
   readonly unfetched: readonly string[];
@@ -118,7 +118,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ownerless: [...found.removed, ...found.moved.map((one) => one.before)].filter(
       (one) => !isManaged(one.owner) && !isPrunable(one) && !unused.has(one) && takenFrom(one) !== undefined,
     ),
-    templates: await goneTemplates(earlier, later),
+    templates: [...(await goneTemplates(earlier, later)), ...(await goneDependencies(earlier, later))],
     mended: mendedIn(earlier, later),
     waiting: await inChangedFiles(
       gone.filter((one) => isStuck(one) && takenFrom(one) !== undefined),
@@ -133,7 +133,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
         // an object without data is made again as it was
         ...handedOver.filter(({ takes }) => takes !== undefined),
         ...moved.map((one) => prunedOf(one.before, values.get(one.before), 'it is known by another identity now')),
-        ...removed.map((one) => prunedOf(one, values.get(one), whyGone(one))),
+        ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
         ...(await forced(found.kept, before, after)),
         ...leaving
@@ -206,6 +206,7 @@ function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
 }
 
 const NOT_DEPLOYED = 'nothing deploys it any more';
+const ELSEWHERE = 'it goes to another cluster, and its data does not go with it';
 const GONE = 'its manifest is gone';
 const LEFT_BEHIND = 'nothing deploys its manifest any more';
 

@@ -73,7 +73,11 @@ export async function readKustomizations(listing: ManifestListing, from: Manifes
   }));
   for (const { file, missing: paths } of kustomizations)
     for (const path of paths)
-      notSeen.push({ file, line: 1, reason: `it names ${basename(path)}, which is not there: ${path}` });
+      notSeen.push({
+        file,
+        line: 1,
+        reason: `it names ${basename(path)}, which is not there${/\.(?:ya?ml|json)$/.test(path) ? '' : ', or has no kustomization'}: ${path}`,
+      });
   return {
     kustomizations,
     charts: new Set(files.filter((file) => isChartFile(file.shown)).map((file) => dirname(normalize(file.shown)))),

@@ -1,8 +1,9 @@
 import { join } from 'node:path/posix';
-import { dataKindsIn } from '../duplicates/chart-folders.ts';
+import { dataKindsIn, dependenciesIn } from '../duplicates/chart-folders.ts';
 import { deploymentsOf } from '../duplicates/deployments.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { readFrom } from '../duplicates/place.ts';
+import { isChartFile } from '../duplicates/roles.ts';
 import type { Scan } from './scan-manifests.ts';
 
 /** Owners that could not be built before, and can now. They do at once all that has been committed since their last sync. */
@@ -31,6 +32,17 @@ export async function goneTemplates(before: Scan, after: Scan): Promise<string[]
     const text = await before.reread(shown).catch(() => '');
     const kinds = text.includes('{{') ? dataKindsIn(text) : [];
     if (kinds.length > 0) found.push(`${shown} (${kinds.join(', ')})`);
+  }
+  return found;
+}
+
+/** Dependencies that a chart no longer has. What they made was never seen. */
+export async function goneDependencies(before: Scan, after: Scan): Promise<string[]> {
+  const found: string[] = [];
+  for (const { shown } of before.files.filter((one) => isChartFile(one.shown))) {
+    const [was, is] = await Promise.all([before, after].map((scan) => scan.reread(shown).catch(() => undefined)));
+    if (was === undefined || is === undefined) continue;
+    found.push(...fewerIn(dependenciesIn(was), dependenciesIn(is)).map((name) => `dependency ${name} of ${shown}`));
   }
   return found;
 }

@@ -18,11 +18,11 @@ export function isSkipped(name: string): boolean {
 /** What V8 takes as one text is 512 MiB; nobody's manifests come near this. */
 const MAX_BYTES = 256 * 1024 ** 2;
 
-/** Throws for what is no UTF-8 text. */
+/** Throws for what is no UTF-8 text. A file that PowerShell has written is UTF-16 with a mark, and kustomize reads that too. */
 export function decoded(bytes: Uint8Array): string {
   if (bytes.byteLength > MAX_BYTES) throw new Error(`it is over ${MAX_BYTES / 1024 ** 2} MiB`);
   try {
-    return UTF8.decode(bytes);
+    return (bytes[0] === 0xff && bytes[1] === 0xfe ? UTF16 : UTF8).decode(bytes);
   } catch {
     if (Buffer.from(bytes.subarray(0, MARK.length)).equals(MARK)) throw new Error(ENCRYPTED);
     throw new Error('it is no UTF-8 text');
@@ -32,4 +32,5 @@ export function decoded(bytes: Uint8Array): string {
 /** Every file of git-crypt begins with it. */
 const MARK = Buffer.from('\0GITCRYPT\0');
 
+const UTF16 = new TextDecoder('utf-16le', { fatal: true });
 const UTF8 = new TextDecoder('utf-8', { fatal: true });

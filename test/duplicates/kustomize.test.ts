@@ -338,7 +338,7 @@ describe('kustomizations that cannot be followed', () => {
   it('a resource that is no text is named', async () => {
     const files = {
       'k/kustomization.yaml': 'resources: [a.yaml, web.yaml]\n',
-      'k/a.yaml': new Uint8Array([0xff, 0xfe]),
+      'k/a.yaml': new Uint8Array([0xff, 0xff]),
       'k/web.yaml': web,
     };
     expect((await reportOf(files)).unreadable).toEqual([{ file: 'k/a.yaml', line: 1, reason: 'it is no UTF-8 text' }]);

@@ -138,3 +138,84 @@ describe('what an owner reads, and whether it prunes, may change with the same c
     expect(await findingsOf(listed('- old.yaml'))).not.toEqual([]);
   });
 });
+
+describe('an object that goes to another cluster is deleted on the old one', () => {
+  const begins = (cluster: string): Files => ({
+    [`clusters/${cluster}/flux-system/sync.yaml`]: flux('flux-system', `./clusters/${cluster}`),
+    [`clusters/${cluster}/apps.yaml`]: flux('apps', `./apps/${cluster}`),
+    [`apps/${cluster}/x.yaml`]: other('x'),
+  });
+  const fluxes = { ...begins('eu'), ...begins('us') };
+  const to = (name: string): string => plain(name).replace('kubernetes.default.svc', `${name}.example.com`);
+  const argo = { 'root.yaml': application('root', 'apps'), 'apps/eu.yaml': to('eu'), 'apps/us.yaml': to('us') };
+  const shop = { ...fluxes, 'shop/c.yaml': claim() };
+
+  it.each<[title: string, files: Files, from: string, text: string]>([
+    ['from the folder of one Kustomization', fluxes, 'apps/eu/c.yaml', claim()],
+    ['with its Kustomization', shop, 'clusters/eu/shop.yaml', flux('shop', './shop')],
+    [
+      'from the folder of one Application',
+      { ...argo, 'eu/x.yaml': other('x'), 'us/x.yaml': other('x') },
+      'eu/c.yaml',
+      claim(),
+    ],
+  ])('%s', async (_, files, from, text) => {
+    expect(await deletedBy({ ...files, [from]: text }, { ...files, [from.replace('eu/', 'us/')]: text })).toContain(
+      CLAIM,
+    );
+  });
+
+  it('but not where the folder of its cluster gets another name', async () => {
+    const [before, after] = ['eu', 'europe'].map((name) => ({
+      ...begins(name),
+      ...begins('us'),
+      [`apps/${name}/c.yaml`]: claim(),
+    }));
+    expect(await deletedBy(before ?? {}, after ?? {})).toEqual([]);
+  });
+});
+
+describe('what is not judged is named', () => {
+  const changesOf = async (before: Files, after: Files) => {
+    const root = folderOf({});
+    for (const files of [before, after]) commitIn(root, files);
+    return (await reportIn(root, { changedSince: 'HEAD~1..HEAD' })).changes;
+  };
+
+  it('the mend of an object that stood twice lets its owner sync again', async () => {
+    const files = { 'apps/a.yaml': flux('a', 'a'), 'a/x.yaml': other('x') };
+    const changes = await changesOf({ ...files, 'a/y.yaml': other('x') }, files);
+    expect(changes?.mended).toEqual(['Kustomization flux-system/a']);
+  });
+
+  it('a dependency that a chart loses', async () => {
+    const chart = (names: string): Files => ({
+      'apps/a.yaml': plain('a'),
+      'a/Chart.yaml': `name: a\ndependencies: [${names}]\n`,
+    });
+    const changes = await changesOf(chart('{name: web}, {name: postgresql}'), chart('{name: web, version: 2.0.0}'));
+    expect(changes?.templates).toEqual(['dependency postgresql of a/Chart.yaml']);
+  });
+
+  it('a claim that goes to an archive is deleted, and gets no new name', async () => {
+    const held = manifest('v1', CLAIM, 'data', 'old');
+    const built = (names: string): Files => ({
+      'apps/a.yaml': flux('a', 'a'),
+      'a/x.yaml': other('x'),
+      'a/kustomization.yaml': `namespace: shop\nresources: [${names}]\n`,
+    });
+    const changes = await changesOf(
+      { ...built('x.yaml, c.yaml'), 'a/c.yaml': held },
+      { ...built('x.yaml'), 'archive/c.yaml': held },
+    );
+    expect(changes).toMatchObject({ moved: [], pruned: [{ manifest: { kind: CLAIM } }] });
+  });
+});
+
+it('a file in UTF-16 is read, and a loose patch is no certain duplicate', async () => {
+  const wide = Buffer.from(`\uFEFF${manifest('v1', 'ConfigMap', 'x', 'influxdb', 'b')}`, 'utf16le');
+  expect(await findingsOf({ 'x.yaml': other('x'), 'y.yaml': wide })).toEqual([expect.stringMatching(/^duplicate/)]);
+  expect(await findingsOf({ 'x.yaml': other('x'), 'x.patch.yaml': wide })).toEqual([
+    expect.stringMatching(/^possible/),
+  ]);
+});
