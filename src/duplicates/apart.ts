@@ -7,7 +7,8 @@ import { labelOf } from './deployments.ts';
 import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
 import type { Manifest } from './manifest.ts';
-import { isManaged, sourceOf } from './rivals.ts';
+import { isManaged } from './managed.ts';
+import { sourceOf } from './rivals.ts';
 
 /** Folders whose members are each for another cluster or environment. */
 const PARENTS = /^(?:overlays|clusters|environments?|envs?|stages|rings|regions)$/;

@@ -2,7 +2,7 @@ import { deploymentsOf, isSameLabel } from './deployments.ts';
 import type { Surroundings } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { identityKey } from './moves.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 
 /** An object that one owner no longer has, and another one has now. */
 export interface Handover {

@@ -2,7 +2,7 @@ import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
 import type { Owner } from './manifest.ts';
 import { guardOf, isOfSet, RELEASE, takenFrom } from './prune.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 
 /** What becomes of an object with several owners when one of them goes. */
 export interface Loss {

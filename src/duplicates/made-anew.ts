@@ -4,7 +4,7 @@ import { dataOf } from './contents.ts';
 import type { Manifest } from './manifest.ts';
 import type { Move } from './moves.ts';
 import { syncOptionsOf, takenWith, type Pruned } from './prune.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 import { textOf } from './spelled.ts';
 
 /** Fields of `spec` that the API server lets nobody change (Kubernetes, `ValidatePersistentVolumeClaimUpdate`, `ValidateStatefulSetUpdate`). */

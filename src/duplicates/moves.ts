@@ -3,7 +3,7 @@ import { applicationTargetOf } from './application.ts';
 import { deploymentsOf } from './deployments.ts';
 import { identityOf, type Surroundings } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 
 /** An object that was known by another identity before: to the API server, one is deleted and another made. */
 export interface Move {

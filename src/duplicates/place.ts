@@ -59,13 +59,7 @@ export function place(all: Written): Placement {
   const found = deployersIn(parts);
   const { isHere, notSeen } = repositoriesIn(found, manifests, parts.layout, written.around);
   const covered = coveredIn(found, parts, isHere);
-  const switchedOff = switchedOffIn(
-    found,
-    parts,
-    covered,
-    isHere,
-    new Set(kustomizations.flatMap((one) => one.commentedOut)),
-  );
+  const switchedOff = switchedOffIn(found, parts, covered, isHere, kustomizations);
   const placed: Manifest[] = [];
   const clusters = clustersIn(found, parts, isHere);
   const inCluster = (one: Manifest): Manifest => {
@@ -183,8 +177,9 @@ function switchedOffIn(
   parts: Parts,
   covered: ReadonlySet<string>,
   isHere: (deployment: Deployment) => boolean,
-  commentedOut: ReadonlySet<string>,
+  kustomizations: Written['kustomizations'],
 ): SwitchedOff {
+  const commentedOut = new Set(kustomizations.flatMap((one) => one.commentedOut));
   const deployersIn = (path: string): Manifest[] => parts.objectsOf(path).filter((one) => one.deploys);
   const loose = parts.tops
     .filter((path) => !covered.has(path))

@@ -11,7 +11,7 @@ import { isPutAway } from './apart.ts';
 import { fluxCascades } from './deployments.ts';
 import { hasPlainName, isArgoObject } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 import { isTrue, textOf } from './spelled.ts';
 
 /** What an object says against being deleted. */

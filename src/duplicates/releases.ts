@@ -6,7 +6,7 @@ import { listed } from './listed.ts';
 import type { Manifest } from './manifest.ts';
 import type { Move } from './moves.ts';
 import { RELEASE, takenFrom, type Pruned } from './prune.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 import { textOf } from './spelled.ts';
 
 /** A chart that an object installs. */

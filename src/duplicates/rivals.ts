@@ -2,6 +2,7 @@ import { applicationTargetOf } from './application.ts';
 import { isSameLabel } from './deployments.ts';
 import { isArgoObject, type Surroundings } from './identity.ts';
 import type { Given, Manifest, Owner } from './manifest.ts';
+import { isManaged } from './managed.ts';
 import { identityKey } from './moves.ts';
 
 /** Kustomizations that are one thing for several clusters, by label: each has the name of the first of them. */
@@ -111,9 +112,4 @@ function largestOf(manifests: readonly Manifest[]): readonly Manifest[] {
   const sideOf = ({ owner }: Manifest) => (owner?.tool === 'kustomize' ? (overlayIn(owner.label) ?? owner) : owner);
   const byOwner = [...Map.groupBy(manifests, sideOf).values()];
   return byOwner.reduce((largest, one) => (one.length > largest.length ? one : largest));
-}
-
-/** By something that runs in the cluster and deletes what it no longer finds. */
-export function isManaged(owner: Owner | undefined): owner is Owner {
-  return owner !== undefined && owner.tool !== 'kustomize';
 }

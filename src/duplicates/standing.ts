@@ -1,7 +1,7 @@
 import { installedAmong } from './chart-folders.ts';
 import { deploymentsOf, labelOf } from './deployments.ts';
 import type { Manifest, Owner } from './manifest.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 
 /** Manifests before and after a change, as far as the cluster has their objects. */
 export interface Standing {

@@ -4,7 +4,7 @@ import { dataOf } from './contents.ts';
 import { filledIn, labelOf, type Deployment } from './deployments.ts';
 import { listed } from './listed.ts';
 import type { Manifest, VariableSource } from './manifest.ts';
-import { isManaged } from './rivals.ts';
+import { isManaged } from './managed.ts';
 
 /** Keeps a name with a variable as it is written, until the ConfigMaps are read. Owners are known by their names, so theirs stay. */
 export function awaitedBy(

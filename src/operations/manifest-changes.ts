@@ -23,7 +23,7 @@ import {
 } from '../duplicates/prune.ts';
 import { releasesIn, renamedReleases, uninstalled } from '../duplicates/releases.ts';
 import { revisedAmong } from '../duplicates/revisions.ts';
-import { isManaged } from '../duplicates/rivals.ts';
+import { isManaged } from '../duplicates/managed.ts';
 import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';

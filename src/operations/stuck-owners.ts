@@ -5,7 +5,7 @@ import { homeFolder } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { prunableAmong } from '../duplicates/prune.ts';
-import { isManaged } from '../duplicates/rivals.ts';
+import { isManaged } from '../duplicates/managed.ts';
 import type { Scan } from './scan-manifests.ts';
 
 /**
