@@ -163,7 +163,7 @@ phases:
     title: Hand over
     steps:
       - id: note-claims
-        title: If you gave a disk to another claim, tag it so
+        title: Tag disks that went to another claim, if any
         uses: ebs/note-claim
         when: params.ebs
         forEach: params.namespaces

@@ -168,7 +168,7 @@ phases:
     title: Hand over
     steps:
       - id: note-claims
-        title: If you gave a disk to another claim, tag it so
+        title: Tag disks that went to another claim, if any
         uses: ebs/note-claim
         with: { namespace: '${{ params.namespace }}' }
       - id: hand-over

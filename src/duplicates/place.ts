@@ -14,6 +14,7 @@ import {
   type Deployment,
 } from './deployments.ts';
 import { homeFolder, isArgoObject } from './identity.ts';
+import type { Kustomization } from './kustomization.ts';
 import { foldersAround } from './layout.ts';
 import type { Content, Manifest, Owner } from './manifest.ts';
 import { missingAmong } from './missing.ts';
@@ -177,7 +178,7 @@ function switchedOffIn(
   parts: Parts,
   covered: ReadonlySet<string>,
   isHere: (deployment: Deployment) => boolean,
-  kustomizations: Written['kustomizations'],
+  kustomizations: readonly Kustomization[],
 ): SwitchedOff {
   const commentedOut = new Set(kustomizations.flatMap((one) => one.commentedOut));
   const deployersIn = (path: string): Manifest[] => parts.objectsOf(path).filter((one) => one.deploys);

@@ -44,6 +44,8 @@ export interface PlannedStep {
   readonly hold?: string;
   /** It keeps data from harm, or harm from data: it runs first where later steps lack something. */
   readonly protects?: true;
+  /** Its action brings data back. */
+  readonly recovers?: true;
 }
 
 export interface PlannedPhase {

@@ -5,7 +5,7 @@ import { environmentIn, environmentOf } from '../engine/planning/environment.ts'
 import type { LastRun } from '../engine/planning/plan.ts';
 import { IdentityGuard } from '../engine/cluster/identity.ts';
 import { planFor } from '../engine/runs/run.ts';
-import type { RunStore } from '../ports/run-store.ts';
+import type { RunState } from '../journal/fold.ts';
 import { earlierRunOf } from './earlier-run.ts';
 import { openSession, type Session, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
@@ -27,8 +27,12 @@ async function planSession(session: Session, tools: Toolbox): Promise<Plan> {
   const identity = session.target.pinned
     ? await new IdentityGuard(session.target, world, tools.clock).verify()
     : await world.identity();
-  const store = await tools.store();
-  const last = await lastRunOf(session, identity, store);
+  const earlier = await earlierRunOf(session, identity.cluster.kubeSystemUid, await tools.store());
+  return planWith(session, tools, identity, earlier && lastRunOf(earlier, session));
+}
+
+/** `last`: what the last run has done counts, while the world is as it left it. */
+export async function planWith(session: Session, tools: Toolbox, identity?: Identity, last?: LastRun): Promise<Plan> {
   return planFor(
     {
       runbook: session.runbook,
@@ -38,9 +42,9 @@ async function planSession(session: Session, tools: Toolbox): Promise<Plan> {
       catalogue: tools.actions,
       kinds: tools.kinds,
       expressions: expressionsOf(session.runbook),
-      world,
+      world: session.opened.world,
       foresight: tools.foresight,
-      store,
+      store: await tools.store(),
       baseDir: session.baseDir,
       ...toldOf(session),
       ...(last && { last }),
@@ -50,17 +54,9 @@ async function planSession(session: Session, tools: Toolbox): Promise<Plan> {
   );
 }
 
-/**
- * The last run of this runbook with these parameters on this target, where it has succeeded
- * (docs/architecture.md, "What a plan cannot know yet").
- */
-async function lastRunOf(
-  session: Pick<Session, 'runbook' | 'parameters' | 'target' | 'impactAt'>,
-  { cluster }: Identity,
-  store: Pick<RunStore, 'runs' | 'read'>,
-): Promise<LastRun | undefined> {
-  const state = await earlierRunOf(session, cluster.kubeSystemUid, store);
-  if (state?.outcome !== 'succeeded' && state?.outcome !== 'succeeded-with-exceptions') return undefined;
+/** Undefined unless it has succeeded (docs/architecture.md, "What a plan cannot know yet"). */
+export function lastRunOf(state: RunState, session: Session): LastRun | undefined {
+  if (state.outcome !== 'succeeded' && state.outcome !== 'succeeded-with-exceptions') return undefined;
   return {
     onceDone: new Set(Object.values(state.steps).flatMap((step) => (step.end === 'done' ? [step.id] : []))),
     env: environmentIn(state, environmentOf(session.parameters, session.target, session.impactAt)),

@@ -2,12 +2,9 @@ import type { Plan } from '../model/plan.ts';
 import { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { openRun } from '../engine/runs/run.ts';
-import type { RunOpened } from '../model/journal.ts';
-import type { RunStore } from '../ports/run-store.ts';
-import { leftoversOf } from '../report/leftovers.ts';
-import { earlierRunOf } from './earlier-run.ts';
+import { afterEarlierRun } from './second-run.ts';
 import { standingAnswers, type Consent } from './consent.ts';
-import { driveRequestOf, openSession, type Overrides, type Session, type SessionRequest } from './session.ts';
+import { driveRequestOf, openSession, type Overrides, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import { withWayToProtect } from './without-cloud.ts';
 
@@ -47,7 +44,7 @@ async function runInSession(command: RunCommand, tools: Toolbox): Promise<RunRes
     );
     const steps = command.runbook.phases.flatMap((phase) => phase.steps);
     const recovers = steps.some(({ uses }) => tools.actions.get(uses)?.recovers !== undefined);
-    const after = recovers ? await abortedBefore(session, drive.store) : undefined;
+    const after = recovers ? await afterEarlierRun(session, tools) : undefined;
     return await openRun({
       ...drive,
       ...(after && { after }),
@@ -62,17 +59,4 @@ async function runInSession(command: RunCommand, tools: Toolbox): Promise<RunRes
   } finally {
     await session.opened.close();
   }
-}
-
-/** A recovery does not wait while old journals are read. */
-const LOOKED_AT = 5;
-
-/** What an aborted run has left is not in the journal of the next one, and still has to be cleaned up. */
-async function abortedBefore(session: Session, store: RunStore): Promise<RunOpened['after']> {
-  const state = await earlierRunOf(session, session.target.pinned?.cluster.kubeSystemUid, store, LOOKED_AT);
-  if (state?.outcome !== 'aborted' || !state.opened) return undefined;
-  const left = leftoversOf(state).filter(({ kind }) => kind === 'volume' || kind === 'snapshot');
-  // one that has left nothing itself may have followed one that has
-  if (left.length === 0) return state.opened.after;
-  return { run: state.opened.run, setAside: left.filter(({ kind }) => kind === 'volume').length };
 }

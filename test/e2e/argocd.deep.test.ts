@@ -269,12 +269,18 @@ test('after an aborted run the plan says what is done, and the end names what th
   assertCode(await place.run(['abort', run, '--because', 'start again']), 0);
 
   const page = (await place.run(['plan', NAME, '--target', 'sandbox'])).stdout.replaceAll(/\s+/g, ' ');
-  expect(page).toContain('DONE Found done, and not repeated: Put claims back on their old volumes; Restore ZooKeeper');
-  expect(page).not.toMatch(/\d Restore ZooKeeper|is lost|name to type/);
+  expect(page).toContain('NO NEED Nothing to do now in: Put claims back on their old volumes; Restore ZooKeeper');
+  expect(page).not.toMatch(/\d Restore ZooKeeper|WORST The last|name to type/);
 
   const second = await place.run(['run', NAME, '--target', 'sandbox', '--yes'], { timeout: 180_000 });
   assertCode(second, 0);
   const end = second.stdout.replaceAll(/\s+/g, ' ');
   expect(end).toContain(`not copied back. Run ${name} has set 11 aside`);
   expect(end).toContain(`EARLIER Run ${name} was aborted before this one`);
+
+  place.forgetAudit();
+  const third = await place.run(['run', NAME, '--target', 'sandbox', '--yes']);
+  assertCode(third, 7);
+  expect(third.stderr).toContain('ALREADY RECOVERED');
+  expect(place.writes()).toEqual([]);
 }, 400_000);

@@ -260,11 +260,12 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const lost = formatDuration(Math.max(0, Date.parse(impactAt) - Date.parse(startedAt)));
   const because = `from backup ${name}, begun ${startedAt}: the last ${lost} before the incident start are not in it`;
   // a new cluster finds all of its old backups, and those of other clusters that use the same storage
-  const origin = chosen.backup.isFound ? '; Velero found it in its storage, so it may be of another cluster' : '';
+  const mind = `this cluster has only found the backup in its storage. It may be of another cluster: velero backup describe ${name}`;
   return {
     effect: 'changes',
     items: [newItem(given, chosen.backup, because, situation)],
-    because: `${because}${origin}`,
+    because,
+    ...(chosen.backup.isFound && { mind }),
     evidence: [chosen.evidence],
   };
 }

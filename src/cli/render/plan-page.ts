@@ -56,12 +56,13 @@ function fittingLines(plan: Plan, { width }: PageLook, room: number): string[] {
 export function planSections(plan: Plan): (readonly [label: string, texts: readonly string[]])[] {
   const steps = stepsOf(plan);
   const isIdle = steps.every((step) => step.effect === 'satisfied');
+  const needless = needlessIn(plan);
   return [
     ['BLOCKED', blockedTexts(plan, steps)],
     ['WRONG', wrongTexts(steps.filter(isOpen))],
-    ['DONE', isIdle ? [] : doneTexts(plan)],
+    ['NO NEED', isIdle ? [] : needlessTexts(needless)],
     ['WILL DO', willDoTexts(plan)],
-    ['WORST', isIdle ? [] : worstTexts(steps)],
+    ['WORST', isIdle ? [] : worstTexts(steps, new Set(needless.flatMap((one) => one.steps)))],
     ['ASKS YOU', asksTexts(steps)],
     ['LATER', laterTexts(steps)],
     ['NOTE', noteTexts(plan, steps)],
@@ -100,30 +101,46 @@ function wrongTexts(steps: readonly PlannedStep[]): string[] {
   return limited([...alike.values()].map((steps) => `${most(steps)}.`));
 }
 
-/** Parts that an earlier run, or a person, has done. Without this line a reader fears that they are done again. */
-function doneTexts({ phases }: Plan): string[] {
-  const done = [...Map.groupBy(phases, ({ part, title }) => part ?? title)]
-    .map(([text, all]) => ({ text, steps: stepsOf({ phases: all }) }))
-    .filter(({ steps }) => !steps.some(isOpen) && steps.some(({ looksDone, gate }) => looksDone && gate !== undefined));
-  return done.length === 0 ? [] : [`Found done, and not repeated: ${done.map(({ text }) => text).join('; ')}.`];
+/** The phases of each part, by its title. */
+function partsOf({ phases }: Plan): [string, Plan['phases']][] {
+  return [...Map.groupBy(phases, ({ part, title }) => part ?? title)];
 }
 
-/** The parts with something to do, numbered. */
-function willDoTexts({ phases }: Plan): string[] {
-  const open = phases.filter(({ steps }) => steps.some(isOpen));
-  const isBlocked = open.some(({ steps }) => steps.some(({ effect }) => effect === 'blocked'));
-  return [...Map.groupBy(open, ({ part, title }) => part ?? title)].map(([text, all], at) => {
-    const waits = isBlocked && !all.some(({ steps }) => steps.some(({ protects }) => protects));
-    return `${at + 1} ${text}${waits ? ' (cannot start yet)' : ''}`;
-  });
+/** Parts that bring data back and have nothing to do, mostly after an earlier run. Without this line a reader fears that they are done again. */
+function needlessIn(plan: Plan): { readonly title: string; readonly steps: readonly PlannedStep[] }[] {
+  return partsOf(plan)
+    .map(([title, phases]) => ({ title, steps: stepsOf({ phases }) }))
+    .filter(({ steps }) => !steps.some(isOpen) && steps.some(({ recovers }) => recovers));
 }
 
-function worstTexts(steps: readonly PlannedStep[]): string[] {
+function needlessTexts(needless: ReturnType<typeof needlessIn>): string[] {
+  if (needless.length === 0) return [];
+  const lost = needless.flatMap(({ steps }) => steps.flatMap((step) => step.lost ?? []));
+  return [
+    `Nothing to do now in: ${needless.map(({ title }) => title).join('; ')}.`,
+    ...lost.map((one) => `As before: ${one}.`),
+  ];
+}
+
+/** The parts with something to do, numbered. Where little of a part is left, that is named instead. */
+function willDoTexts(plan: Plan): string[] {
+  const isBlocked = stepsOf(plan).some(({ effect }) => effect === 'blocked');
+  return partsOf(plan)
+    .map(([text, all]) => ({ text, all, open: all.filter(({ steps }) => steps.some(isOpen)) }))
+    .filter(({ open }) => open.length > 0)
+    .map(({ text, all, open }, at) => {
+      const waits = isBlocked && !open.some(({ steps }) => steps.some(({ protects }) => protects));
+      const left = all.length > 1 && open.length === 1 ? open[0]?.title : undefined;
+      return `${at + 1} ${left ?? text}${waits ? ' (cannot start yet)' : ''}`;
+    });
+}
+
+function worstTexts(steps: readonly PlannedStep[], needless: ReadonlySet<PlannedStep>): string[] {
   const changes = steps.flatMap((step) => changesOf(step));
   const bad = worstDeeds(steps);
   const followed = consequenceLines(changes).map((line) => `${line.charAt(0).toUpperCase()}${line.slice(1)}`);
   const deletes = bad.some((deed) => deed.deletes);
-  const left = steps.filter((step) => !step.looksDone);
+  const left = steps.filter((step) => !needless.has(step));
   const hidden = left.filter(
     (step) => step.effect === 'unknown' && worstRisk((step.envelope ?? []).map(({ worst }) => worst)) === 'opaque',
   );

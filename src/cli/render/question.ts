@@ -5,7 +5,7 @@ import { evidenceLines } from './evidence.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { paintOf } from './paint.ts';
 import { commandIn } from './command.ts';
-import { sentence } from './sentence.ts';
+import { capitalised, sentence } from './sentence.ts';
 import { minuteText } from './words.ts';
 
 export interface QuestionLook extends Look {
@@ -36,7 +36,8 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
     ...headline(headOf(question, look), `${look.label}  ${minuteText(look.now, look.now)}`, look),
     ...wrapped(sentence(question.text), width).map(paintOf(look.colour).bold),
   ];
-  const answers = [...answerLines(question, look), ...section('WAITING', waitingTexts(look), width)];
+  const note = section('NOTE', card?.mind === undefined ? [] : [capitalised(card.mind)], width);
+  const answers = [...note, ...answerLines(question, look), ...section('WAITING', waitingTexts(look), width)];
   const room = rows - above.length - answers.length - BELOW;
   const [first] = card?.evidence ?? [];
   const table = first && room >= FEWEST ? cutTo(evidenceLines(first, width), room - 1) : [];
@@ -55,6 +56,7 @@ export function questionDetails({ card, text }: Question, { width }: Look): stri
   return [
     ...card.where.filter(({ value }) => value !== '').flatMap(({ name, value }) => section(name, [value], width)),
     '',
+    ...(card.found === undefined ? [] : [...wrapped(`Found: ${sentence(card.found)}`, width), '']),
     ...card.evidence.flatMap((one) => [...evidenceLines(one, width, '', Infinity), '']),
     ...card.details.flatMap((line) => wrapped(line, width, '- ', '  ')),
   ];

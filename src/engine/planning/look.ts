@@ -177,6 +177,7 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
     ...(step.gate && { gate: gateNameOf(step.gate) }),
     ...(step.until !== undefined && { hold: step.until }),
     ...opaqueChecks(look),
+    ...(actionOf(out.catalogue, step.uses).recovers && { recovers: true as const }),
     ...(protects(look, out) && { protects: true as const }),
     ...('next' in found && found.next.length > 0 && { next: found.next.map((one) => asTyped(one, step, id, out)) }),
     ...('lasting' in found && found.lasting && { lasting: found.lasting }),

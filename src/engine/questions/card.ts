@@ -43,6 +43,7 @@ export function cardOf(step: PlannedStep, { target, impactAt, recorder }: Surrou
       return { label, count, risk: RISKS.find((one) => one === risk) ?? 'safe' };
     }),
     ...(!byHand && changes.length > 0 && step.because !== '' && { found: step.because }),
+    ...(step.mind !== undefined && { mind: step.mind }),
     does: doesOf(changes),
     details: (byHand ? [] : step.items)
       .slice(0, 12)
@@ -71,12 +72,12 @@ function reversibleOf(changes: readonly Change[], command?: string): string {
   const deleted = changes.filter(({ risk }) => risk === 'destructive');
   if (worst === 'destructive')
     return deleted.every(({ object }) => object.kind === 'PersistentVolumeClaim')
-      ? 'Not by drctl. By hand, because all volumes are kept'
+      ? 'Only by hand. All volumes are kept'
       : 'Not by drctl: what is deleted stays deleted';
   if (worst === 'opaque') return 'Not known: drctl cannot see the effects';
   const back = changes.filter((change) => hasWayBack(change)).length;
   if (back === 0) return 'Not by drctl';
   const what = back === changes.length ? 'what this step wrote' : `${back} of the ${changes.length} changes`;
   const text = `${what}, not what followed from it`;
-  return command === undefined ? `An undo sets back ${text}` : `Sets back ${text}: ${command}`;
+  return command === undefined ? `An undo sets back ${text}` : `After a pause, this sets back ${text}: ${command}`;
 }

@@ -88,7 +88,7 @@ async function obey(
     case 'pause':
       context.drain.start({
         is: 'paused',
-        because: `${word.by}: pause${because === undefined ? '' : ` (${because})`}`,
+        because: `asked to pause by ${word.by}${because === undefined ? '' : ` (${because})`}`,
       });
       return;
     case 'abort':

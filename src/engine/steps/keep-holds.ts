@@ -1,3 +1,4 @@
+import { UNDONE } from '../../model/journal.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import { alone } from '../questions/approvals.ts';
 import type { RunContext } from './run-context.ts';
@@ -60,11 +61,15 @@ async function askWhatNow(planned: PlannedStep, instance: Instance, context: Run
     step: id,
     data: { because: planned.because, changes: changesOf(planned).length },
   });
+  const since =
+    context.recorder.state.steps[id]?.regressed === UNDONE
+      ? 'then undone by drctl undo'
+      : `has been changed since${planned.because === '' ? '' : ` (${planned.because})`}`;
   const answer = await context.asker.ask({
     kind: 'hold',
     planned,
     about: { step: id, items: planned.items },
-    text: `"${step.title}" was done, and has been changed since${planned.because === '' ? '' : ` (${planned.because})`}. Do it again?`,
+    text: `"${step.title}" was done, and ${since}. Do it again?`,
     choices: [
       { value: 'again', label: 'Do it again now, with the changes above' },
       { value: 'go-on', label: 'Leave it as it is now, and go on', reason: true },

@@ -1,0 +1,56 @@
+import { DrctlError } from '../model/errors.ts';
+import type { RunOpened } from '../model/journal.ts';
+import { shortRun } from '../model/short-run.ts';
+import { IdentityGuard } from '../engine/cluster/identity.ts';
+import { isEmpty } from '../engine/runs/approve-plan.ts';
+import type { RunState } from '../journal/fold.ts';
+import { leftoversOf } from '../report/leftovers.ts';
+import { earlierRunOf } from './earlier-run.ts';
+import { lastRunOf, planWith } from './plan.ts';
+import type { Session } from './session.ts';
+import type { Toolbox } from './toolbox.ts';
+
+/** A recovery does not wait while old journals are read. */
+const LOOKED_AT = 5;
+
+/**
+ * What a recovery has to know of the one before it. Gives the run that was aborted, where that has left something to clean up.
+ * Throws AlreadyRecovered where a new run would only stop what the last one has brought back.
+ */
+export async function afterEarlierRun(session: Session, tools: Toolbox): Promise<RunOpened['after']> {
+  const uid = session.target.pinned?.cluster.kubeSystemUid;
+  const state = await earlierRunOf(session, uid, await tools.store(), LOOKED_AT);
+  if (!state?.opened) return undefined;
+  if (await onlyDisturbs(state, session, tools)) throw alreadyRecovered(shortRun(state.opened.run), state.endedAt);
+  if (state.outcome !== 'aborted') return undefined;
+  const left = leftoversOf(state).filter(({ kind }) => kind === 'volume' || kind === 'snapshot');
+  // one that has left nothing itself may have followed one that has
+  if (left.length === 0) return state.opened.after;
+  return { run: state.opened.run, setAside: left.filter(({ kind }) => kind === 'volume').length };
+}
+
+/** `drctl plan` says that nothing is to do, and a run would all the same stop workloads first. */
+async function onlyDisturbs(earlier: RunState, session: Session, tools: Toolbox): Promise<boolean> {
+  const last = lastRunOf(earlier, session);
+  const isNewIncident = Date.parse(session.impactAt ?? '') > Date.parse(earlier.endedAt ?? '');
+  if (!last || isNewIncident) return false;
+  const identity = await new IdentityGuard(session.target, session.opened.world, tools.clock).verify();
+  if (!isEmpty(await planWith(session, tools, identity, last))) return false;
+  const { summary } = await planWith(session, tools, identity);
+  return summary.changes > summary.byRisk.safe;
+}
+
+function alreadyRecovered(run: string, endedAt = ''): DrctlError {
+  return new DrctlError(
+    'AlreadyRecovered',
+    'user',
+    `run ${run} has recovered this at ${endedAt.slice(0, 16)}Z, and no step finds anything missing. A new run would stop the workloads again, so none was begun`,
+    {
+      exit: 'refused',
+      nextSteps: [
+        `look again at what came back: drctl verify ${run}`,
+        'if something has happened since then, give that time as --incident-start',
+      ],
+    },
+  );
+}
