@@ -5,7 +5,7 @@ import { after, claimed, deleting, make, patching, scaling } from './objects.ts'
 
 const LOST = ['PersistentVolumeClaim shop/uploads: lost'];
 const MAY = ['PersistentVolumeClaim shop/uploads: lost, maybe'];
-const HELD = { 'drctl/held': '{"suspend":null}' };
+const ASKED = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
 
 describe('Flux', () => {
   const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -32,17 +32,17 @@ describe('Flux', () => {
     expect(after(world(shop), deleting(shop))).toEqual(LOST);
   });
 
-  test('a Kustomization loses nothing suspended, without pruning, with another interval, or what is marked', () => {
+  test('a Kustomization loses nothing suspended, or with another interval; without pruning, and of what is marked, nobody can tell', () => {
     const path = { spec: { path: './empty' } };
     const suspended = kustomization({ suspend: true });
     expect(after(world(suspended), patching(suspended, path))).toEqual([]);
     const careful = kustomization({ prune: false });
-    expect(after(world(careful), patching(careful, path))).toEqual([]);
+    expect(after(world(careful), patching(careful, path))).toEqual(ASKED);
     expect(after(world(careful), deleting(careful))).toEqual([]);
     const shop = kustomization();
     expect(after(world(shop), patching(shop, { spec: { interval: '1h' } }))).toEqual([]);
     const annotations = { [`${KUSTOMIZE}/prune`]: 'disabled' };
-    expect(after(world(shop, { labels, annotations }), patching(shop, path))).toEqual([]);
+    expect(after(world(shop, { labels, annotations }), patching(shop, path))).toEqual(ASKED);
   });
 
   test('a deletion policy says what goes with a Kustomization, whether it prunes or not', () => {
@@ -84,77 +84,53 @@ describe('Flux', () => {
       { inventory: { entries: [{ id: 'shop_uploads__PersistentVolumeClaim' }] } },
     );
     const resume = patching(suspended, { spec: { suspend: false } });
-    const ASKED = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
     expect(after(world(suspended, {}), resume)).toEqual(ASKED);
     // with "force", what cannot be changed is deleted and made anew
     const forcing = { ...suspended, spec: { ...(suspended['spec'] as object), prune: false, force: true } };
     expect(after(world(forcing, {}), resume)).toEqual(ASKED);
-    // and so it is with the object's own word for it
-    const gentle = { ...suspended, spec: { ...(suspended['spec'] as object), prune: false } };
-    const word = { 'kustomize.toolkit.fluxcd.io/force': 'enabled' };
-    expect(after(world(gentle, {}), resume)).toEqual([]);
-    expect(after([gentle, ...claimed('uploads', 'Delete', { annotations: word })], resume)).toEqual(ASKED);
   });
 
-  test('one whose source has nothing new may go on', () => {
-    const sourceRef = { kind: 'GitRepository', name: 'git' };
-    const inventory = { entries: [{ id: 'shop_uploads__PersistentVolumeClaim' }] };
-    const suspended = kustomization({ suspend: true, sourceRef }, { inventory, lastAppliedRevision: 'main@sha1:a' });
+  describe('fact 74: one that is resumed may lose all that it reaches, whatever it says of itself', () => {
+    const upToDate = { lastAppliedRevision: 'a', conditions: [{ type: 'Ready', status: 'True' }] };
+    const suspended = kustomization({ suspend: true, prune: false }, upToDate);
     const resume = patching(suspended, { spec: { suspend: false } });
-    const git = (revision: string) =>
-      make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/git', { status: { artifact: { revision } } });
-    expect(after([git('main@sha1:a'), ...world(suspended, {})], resume)).toEqual([]);
-    expect(after([git('main@sha1:b'), ...world(suspended, {})], resume)).toHaveLength(1);
-    // what cannot be fetched may have more by now
-    const stale = { artifact: { revision: 'main@sha1:a' }, conditions: [{ type: 'Ready', status: 'False' }] };
-    const broken = make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/git', { status: stale });
-    expect(after([broken, ...world(suspended, {})], resume)).toHaveLength(1);
+    const fetched = { ...source, status: { artifact: { revision: 'a' } } };
+    const set = make('apps/v1 StatefulSet shop/db', {
+      labels,
+      spec: { replicas: 1, volumeClaimTemplates: [{ metadata: { name: 'data' } }] },
+    });
+
+    test.each<[string, string, Parameters<typeof claimed>[2]]>([
+      ['a claim', 'uploads', { labels }],
+      ['a claim with a mark', 'uploads', { labels, annotations: { [`${KUSTOMIZE}/prune`]: 'disabled' } }],
+      ['the only member of a set', 'data-db-0', {}],
+    ])('%s', (_, name, like) => {
+      const follows = (policy: 'Delete' | 'Retain') =>
+        after([fetched, suspended, set, ...claimed(name, policy, like)], resume);
+      expect(follows('Delete')).toEqual([`PersistentVolumeClaim shop/${name}: unknown, maybe`]);
+      expect(follows('Retain')).toEqual([]);
+    });
+
+    test('a kept volume whose manifest it writes again', () => {
+      const objects = claimed('uploads', 'Retain').map((one) => ({ ...one, metadata: { ...one.metadata, labels } }));
+      expect(after([suspended, ...objects], resume)).toEqual(['PersistentVolume pv-uploads: unknown, maybe']);
+    });
   });
 
-  test.each([
-    ['only suspended, by drctl', 2, 'True', HELD, 0],
-    ['suspended by somebody else', 2, 'True', {}, 1],
-    ['written to while it was suspended', 3, 'True', HELD, 1],
-    ['failing when it was suspended', 2, 'False', HELD, 1],
-  ])(
-    'fact 74: one that was %s is judged by its condition, not by what it has observed',
-    (_, generation, status, annotations, asked) => {
-      const made = kustomization(
-        { suspend: true, sourceRef: { kind: 'GitRepository', name: 'git' } },
-        {
-          inventory: { entries: [{ id: 'shop_uploads__PersistentVolumeClaim' }] },
-          lastAppliedRevision: 'a',
-          observedGeneration: generation,
-          conditions: [{ type: 'Ready', status, observedGeneration: 1 }],
-        },
-      );
-      const suspended = { ...made, metadata: { ...made.metadata, generation, annotations } };
-      const git = make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/git', {
-        status: { artifact: { revision: 'a' } },
-      });
-      expect(after([git, ...world(suspended, {})], patching(suspended, { spec: { suspend: false } }))).toHaveLength(
-        asked,
-      );
-    },
-  );
-
-  test('one that is resumed writes back how many members a set has, and those that go may take their claims', () => {
-    const suspended = kustomization({ suspend: true, prune: false });
-    const set = (whenScaled: string) =>
-      make('apps/v1 StatefulSet shop/db', {
-        labels,
-        spec: {
-          replicas: 2,
-          persistentVolumeClaimRetentionPolicy: { whenScaled },
-          volumeClaimTemplates: [{ metadata: { name: 'data' } }],
-        },
-      });
-    const claims = [...claimed('data-db-0', 'Delete'), ...claimed('data-db-1', 'Delete')];
-    const resume = patching(suspended, { spec: { suspend: false } });
-    expect(after([suspended, set('Delete'), ...claims], resume)).toEqual([
-      'PersistentVolumeClaim shop/data-db-1: lost, maybe',
-    ]);
-    expect(after([suspended, set('Retain'), ...claims], resume)).toEqual([]);
+  test('other values may make a set of a HelmRelease smaller', () => {
+    const release = make('helm.toolkit.fluxcd.io/v2 HelmRelease shop/db', { spec: { values: { replicas: 1 } } });
+    const set = make('apps/v1 StatefulSet shop/db', {
+      labels: { 'helm.toolkit.fluxcd.io/name': 'db' },
+      spec: {
+        replicas: 1,
+        persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+        volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+      },
+    });
+    const smaller = patching(release, { spec: { values: { replicas: 0 } } });
+    expect(after([release, set, ...claimed('data-db-0', 'Delete')], smaller)).toContain(
+      'PersistentVolumeClaim shop/data-db-0: unknown, maybe',
+    );
   });
 
   test('one that is being deleted goes on deleting when it is resumed', () => {
@@ -175,7 +151,7 @@ describe('Flux', () => {
     const values = { spec: { values: { persistence: { enabled: false } } } };
     expect(after(world(release, { annotations }), patching(release, values))).toEqual(MAY);
     const kept = { ...annotations, 'helm.sh/resource-policy': 'keep' };
-    expect(after(world(release, { annotations: kept }), deleting(release))).toEqual([]);
+    expect(after(world(release, { annotations: kept }), deleting(release))).toEqual(ASKED);
   });
 });
 

@@ -202,6 +202,20 @@ describe('what was approved', () => {
     expect(bench.world.audit).toEqual([]);
   });
 
+  it('of a step that protects is done before anybody is asked about what is new', async () => {
+    const bench = new Bench(one({ uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on' } } }));
+    bench.world.set('b', { first: 'on' });
+    const vandal = answers({ moved: 'no' });
+    const result = await bench.run({
+      script: (question) => {
+        if (question.kind === 'confirm') bench.world.boxes.delete('b');
+        return vandal(question);
+      },
+    });
+    expect(result).toMatchObject({ exit: 'declined' });
+    expect([...bench.world.boxes.keys()]).toEqual(['a']);
+  });
+
   it('in a file is for its own runbook only', async () => {
     const plan = await new Bench(one()).plan();
     const wider = new Bench(one({ with: { boxes: { a: 'on', z: 'on' } } }));

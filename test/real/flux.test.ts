@@ -71,6 +71,14 @@ describe.skipIf(noFlux !== undefined)(`what the real Flux deletes${because}`, ()
     await isForeseen(path, { spec: { values: { claim: false } } }, 'forge');
   });
 
+  test('a claim of a release that somebody has marked to be kept by hand (fact 74)', async () => {
+    const path = await release('mint');
+    await patch(claimOf('mint'), { metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } } });
+    expect(await stage.foresee(deleting(await read(path)))).toContain('PersistentVolumeClaim mint/data');
+    await stage.client.expect('DELETE', path);
+    await soon('the claim to be deleted', async () => !(await isThere(claimOf('mint'))));
+  });
+
   test.each([
     ['Kustomization', 'kiln', kustomize],
     ['HelmRelease', 'oven', release],
@@ -87,9 +95,11 @@ describe.skipIf(noFlux !== undefined)(`what the real Flux deletes${because}`, ()
 });
 
 describe.skipIf(noFlux !== undefined)(`flux/reconciliation over the real Flux${because}`, () => {
-  test('lets go on without a question where nothing has changed meanwhile', async () => {
+  test('asks before Flux goes on while a disk has policy Delete, and not once that is kept', async () => {
     const path = await kustomize('barn');
     assertCode(await stage.act(...SUSPEND), 0);
+    assertCode(await stage.act(...RESUME), 4);
+    assertCode(await stage.act('pv/retain', { namespace: 'barn' }), 0);
     assertCode(await stage.act(...RESUME), 0);
     expect(await read(path)).not.toHaveProperty('spec.suspend');
   });

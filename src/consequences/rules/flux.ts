@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
-import { HOLD_NOTES } from '../../model/hold-mark.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
@@ -9,7 +8,7 @@ import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { dataBelow } from './argocd-reach.ts';
 import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
 import { mayStart, startedBy } from './started.ts';
-import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
+import { claimsOutside } from './stateful-set-claims.ts';
 import { keptByPodsIn } from './kept-by-pods.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -52,8 +51,7 @@ export const flux: ConsequenceRule = {
     if (isOther(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
     if (!goesOn) return [];
     // what has been committed meanwhile cannot be read here
-    const missed = isUpToDate(was, view) ? [] : pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
-    return [...membersBack(is, view), ...missed, ...rolledOut(is, view)];
+    return [...pruned(was, is, view).map((one) => ({ ...one, guess: true as const })), ...rolledOut(is, view)];
   },
 };
 
@@ -61,35 +59,39 @@ export const flux: ConsequenceRule = {
 function afterMaking(made: Thing, view: ClusterView): Reaction[] {
   if (VALUES.has(made.object.kind))
     return readersOf(made, view)
-      .filter(acts)
+      .filter((one) => !isSuspended(one))
       .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view));
   return isKind(made, HELM, 'HelmRelease') && acts(made)
     ? mayLose(made, 'it may upgrade a release that is still there', view)
     : [];
 }
 
-/** What a deployer has made and whose disk would go too, where nobody can tell what it makes next. `why` says why, as a sentence. */
+/**
+ * Flux never says beforehand what it will do, and neither its status nor a mark tells it: a commit may not be fetched yet, may force a
+ * claim anew in spite of its mark, or make a set smaller (fact 74). So all data that a deployer can reach is in doubt, unless its volume is
+ * kept. `why` says why it acts, as a sentence.
+ */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
   const through = `${nameOf(deployer)} may delete it: ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
-  const lost = notKept(deployer, view)
-    .flatMap((one) => dataBelow(one, view))
-    .filter((one) => dataOf(one, view) === 'lost');
+  const deployed = deployedBy(deployer, view);
+  const members = deployed.flatMap((one) => (isKind(one, 'apps', 'StatefulSet') ? claimsOutside(one, 0, view) : []));
+  const reached = new Set([...deployed.flatMap((one) => dataBelow(one, view)), ...members]);
+  const lost = [...reached].filter((one) => dataOf(one, view) === 'lost');
+  const written = `${nameOf(deployer)} writes its manifest again. If that says policy Delete, the disk is no longer kept: put Retain into Git first`;
   return [
     ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
+    ...deployed
+      .filter((one) => isKeptByPolicy(one, view))
+      .map((thing): Reaction => ({ thing, through: written, data: 'unknown', may: true })),
     ...doubtElsewhere(deployer, why),
   ];
 }
 
-/** A Kustomization writes its source over what people have changed meanwhile: fewer members, and their claims may go. */
-function membersBack(is: Thing, view: ClusterView): Reaction[] {
-  if (!isKind(is, KUSTOMIZE, 'Kustomization')) return [];
-  return deployedBy(is, view)
-    .filter((one) => isKind(one, 'apps', 'StatefulSet') && deletesWhenScaled(one))
-    .flatMap((set) => {
-      const through = `${nameOf(is)} writes back the number of members of ${nameOf(set)}, which deletes the claims of those that go (whenScaled: Delete)`;
-      // the first member stays, whatever the source says, unless that is none
-      return claimsOutside(set, 1, view).map((thing) => ({ thing, through, may: true as const }));
-    });
+/** A volume whose disk would go with policy Delete. */
+function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
+  if (!isKind(one, '', 'PersistentVolume') || dataOf(one, view) !== 'kept') return false;
+  const spec = { ...(one.object['spec'] as object), persistentVolumeReclaimPolicy: 'Delete' };
+  return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
 }
 
 /** It replaces pods also where it prunes nothing. */
@@ -152,51 +154,19 @@ function acts(thing: Thing): boolean {
   return !isSuspended(thing) && (isKind(thing, HELM, 'HelmRelease') || may);
 }
 
-/**
- * What it applied last is what its source has now, and since then nobody has written to it but drctl, to suspend it: to go on changes
- * nothing. What it fills in from elsewhere is not looked at.
- */
-function isUpToDate({ endpoint, object }: Thing, view: ClusterView): boolean {
-  const { generation = 0, annotations = {} } = object.metadata;
-  // `status.observedGeneration` also follows a spec that is never applied; the condition does not (fact 74)
-  const ready = readyOf(object);
-  // who else has suspended it may have changed more with the same write
-  const ownWrites = annotations[HOLD_NOTES.field] === undefined ? 0 : 1;
-  const isWritten = generation - (numberAt(ready, 'observedGeneration') ?? 0) > ownWrites;
-  if (
-    isWritten ||
-    textAt(ready, 'status') === 'False' ||
-    listAt(object, 'spec', 'postBuild', 'substituteFrom').length > 0
-  )
-    return false;
-  const ref = fieldOf(object, 'spec', 'sourceRef');
-  const source = view
-    .ofKind(SOURCE, textAt(ref, 'kind') ?? '')
-    .find(
-      (one) =>
-        one.endpoint === endpoint &&
-        one.object.metadata.name === textAt(ref, 'name') &&
-        one.object.metadata.namespace === (textAt(ref, 'namespace') ?? object.metadata.namespace),
-    );
-  // one that cannot be fetched may have more by now
-  if (textAt(readyOf(source?.object), 'status') === 'False') return false;
-  const revision = textAt(source?.object, 'status', 'artifact', 'revision');
-  return revision !== undefined && revision === textAt(object, 'status', 'lastAppliedRevision');
-}
-
-function readyOf(object: unknown): unknown {
-  return listAt(object, 'status', 'conditions').find((one) => textAt(one, 'type') === 'Ready');
-}
-
+/** What it is set to delete is refused; of the rest a person is asked. */
 function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (isSuspended(is)) return [];
-  const made = madeAnew(is, view);
-  if (!acts(is)) return [...made, ...throughChildren(is, view)];
   const what = prunes(is)
     ? 'deletes what it deployed that its source no longer holds'
     : 'deletes and makes anew what it cannot change (force)';
-  const own = notKept(was, view).map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const }));
-  return [...made, ...own, ...doubtElsewhere(was, what), ...throughChildren(is, view)];
+  const own = acts(is) ? notKept(was, view) : [];
+  return [
+    ...mayLose(was, 'nobody can tell what its source holds now', view),
+    ...hooksOf(is, view),
+    ...own.map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const })),
+    ...throughChildren(is, view),
+  ];
 }
 
 /**
@@ -227,19 +197,14 @@ function deployersBehind(thing: Thing, view: ClusterView): Thing[] {
   return groupOf(thing.object.apiVersion) === SOURCE ? usersOf(thing, view) : [];
 }
 
-/** What it deletes to make it anew, whatever its own settings say: a hook of a chart, and what asks for that by a word of its own. */
-function madeAnew(is: Thing, view: ClusterView): Reaction[] {
-  if (isKind(is, HELM, 'HelmRelease')) {
-    const place = textAt(is.object, 'spec', 'targetNamespace') ?? is.object.metadata.namespace;
-    const through = `it is a hook, which Helm deletes and makes anew at each upgrade of ${nameOf(is)}`;
-    return view
-      .all()
-      .filter((one) => one.endpoint === is.endpoint && one.object.metadata.namespace === place && isHook(one))
-      .map((thing) => ({ thing, through, may: true as const }));
-  }
-  const through = `${nameOf(is)} deletes it and makes it anew where its source has changed what cannot be changed (${KUSTOMIZE}/force)`;
-  return deployedBy(is, view)
-    .filter(({ object: { metadata } }) => metadata.annotations?.[`${KUSTOMIZE}/force`]?.toLowerCase() === 'enabled')
+/** Hooks have no mark of their release. */
+function hooksOf(is: Thing, view: ClusterView): Reaction[] {
+  if (!isKind(is, HELM, 'HelmRelease')) return [];
+  const place = textAt(is.object, 'spec', 'targetNamespace') ?? is.object.metadata.namespace;
+  const through = `it is a hook, which Helm deletes and makes anew at each upgrade of ${nameOf(is)}`;
+  return view
+    .all()
+    .filter((one) => one.endpoint === is.endpoint && one.object.metadata.namespace === place && isHook(one))
     .map((thing) => ({ thing, through, may: true as const }));
 }
 
@@ -250,7 +215,18 @@ function deleted(was: Thing, view: ClusterView): Reaction[] {
   return [
     ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),
     ...doubtElsewhere(was, what),
+    ...keptByHelm(was, view),
   ];
+}
+
+/** An uninstall goes by the manifest that Helm has stored, and not by the object: a mark that somebody has added by hand keeps nothing (fact 74). */
+function keptByHelm(release: Thing, view: ClusterView): Reaction[] {
+  if (!isKind(release, HELM, 'HelmRelease')) return [];
+  const through = `${nameOf(release)} deletes it, unless its chart itself has helm.sh/resource-policy: keep`;
+  const going = new Set(notKept(release, view));
+  return deployedBy(release, view).flatMap((thing) =>
+    going.has(thing) ? [] : { thing, through, guess: true as const },
+  );
 }
 
 /** What it deployed and is not marked to be left alone. */

@@ -12,7 +12,7 @@ import { withinBudget } from '../performing/budget.ts';
 import type { RunContext } from './run-context.ts';
 import { DEFAULT_TIMEOUT, pauseAfter } from '../time.ts';
 import { isCovered } from './ask-uncovered.ts';
-import { doneChangesOf } from './verdict.ts';
+import { doneChangesOf, verdictOn } from './verdict.ts';
 import { sameEffect } from '../planning/cover.ts';
 import type { Instance } from '../planning/environment.ts';
 import { performItems } from '../performing/execute.ts';
@@ -162,6 +162,8 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   const { context, instance } = loop;
   if (changesOf(planned).length === 0) return waitOn(planned, loop);
   if (!(await passGate(planned, loop))) return 'stopped';
+  const first = approvedProtection(planned, loop);
+  if (first.length > 0) return perform(first, planned, loop);
   const covered = await isCovered(planned, loop);
   if (covered !== 'covered') return covered;
   withinBudget(changesOf(planned), spentChanges(context.recorder.state), context.runbook.budget);
@@ -169,6 +171,18 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   if (!(await betweenBatches(batch, planned, loop))) return 'stopped';
   if (batch.items.every((item) => item.ready === 0)) return waitOn({ ...planned, items: batch.items }, loop);
   return perform(batch.items, planned, loop);
+}
+
+/** Where a step that protects has found more since it was approved: what was approved, and is ready. It does not wait for that question. */
+function approvedProtection(planned: PlannedStep, { instance, context, regressed }: StepLoop): readonly Item[] {
+  if (!planned.protects || regressed || instance.step.rollout) return [];
+  const verdict = verdictOn(planned, instance, context);
+  if (verdict.covered) return [];
+  const open = new Set(verdict.changes);
+  const items = planned.items.filter(({ changes, ready }) => ready > 0 && !changes.some((one) => open.has(one)));
+  if (items.length === 0 || !verdictOn({ ...planned, items }, instance, context).covered) return [];
+  withinBudget(changesOf({ items }), spentChanges(context.recorder.state), context.runbook.budget);
+  return items;
 }
 
 async function perform(items: readonly Item[], planned: PlannedStep, loop: StepLoop): Promise<Turn> {
