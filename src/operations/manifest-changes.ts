@@ -1,9 +1,9 @@
-import { applicationTargetOf, sourcesText, type ApplicationTarget } from '../duplicates/application.ts';
+import { applicationTargetOf, samePaths, sourcesText, type ApplicationTarget } from '../duplicates/application.ts';
 import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
 import { installedAmong } from '../duplicates/chart-folders.ts';
-import { labelOf } from '../duplicates/deployments.ts';
+import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
 import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
 import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { foldersAround } from '../duplicates/layout.ts';
@@ -27,7 +27,7 @@ import { isManaged } from '../duplicates/managed.ts';
 import { isSet } from '../duplicates/sets.ts';
 import { standingIn } from '../duplicates/standing.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
-import { abandonedIn, stuckIn } from './stuck-owners.ts';
+import { abandonedIn, folderAfter, stuckIn } from './stuck-owners.ts';
 import { fewerIn, goneDependencies, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
@@ -91,6 +91,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ...leavingObjects(applications, before, after, surroundings),
     ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
+    ...syncedFirst(before, after),
   ];
   const gone = [...moved.map((one) => one.before), ...removed];
   const handovers = handoversBetween(before.manifests, after.manifests, surroundings, isPrunable);
@@ -296,6 +297,29 @@ function droppedByOne(
   });
 }
 
+/**
+ * An owner that gets another path, or leaves the repository, is still as before until the one above it has synced. Meanwhile it can prune
+ * by its old folder, as that is after the change. Only data is given: the rest is made again.
+ */
+function syncedFirst(before: Scan, after: Scan): Leaving[] {
+  const keyOf = ({ owner, path }: Deployment): string => [owner.label, owner.home, path].join('\0');
+  const still = new Set(after.manifests.flatMap(deploymentsOf).map(keyOf));
+  const files = new Set(after.files.map(({ shown }) => shown));
+  const below = belowAmong(before.manifests);
+  const isChanged = (one: Deployment): boolean =>
+    one.owner.prunes && !still.has(keyOf(one)) && folderAfter(one.path, before, after) === 'there';
+  return before.manifests
+    .filter((one) => (isManaged(one.owner) || !isPutAway(one)) && deploymentsOf(one).some(isChanged))
+    .flatMap((owner) =>
+      below(owner)
+        .filter((one) => !files.has(one.file) && takenFrom(one) !== undefined)
+        .map((manifest) => ({
+          manifest,
+          because: `${labelOf(owner)} can first sync its old folder, which no longer has it`,
+        })),
+    );
+}
+
 /** An ApplicationSet deletes an Application that it no longer makes, also where another set makes one of that name for another cluster. */
 function droppedBySet(before: Scan, after: Scan): Leaving[] {
   const sets = new Set(after.manifests.filter(isSet).map((one) => `${one.file} ${labelOf(one)}`));
@@ -317,11 +341,21 @@ function leavingObjects(
   const keyOf = (one: Manifest): string => keyInCluster(one, surroundings);
   return applications
     .filter((one) => one.redirection.path)
-    .flatMap(({ was, is, after: { name } }) => {
+    .flatMap(({ was, is, before: old, after: { name } }) => {
       const stays = new Set(after.manifests.filter((one) => isInSource(one.file, is)).map((one) => keyOf(one)));
+      // the old definition stands beside the new one, and so its objects still seem to have their owner
+      const isRedefined = after.manifests.some(
+        (one) =>
+          one.kind === 'Application' && one.name === name && samePaths(applicationTargetOf(one.deploys ?? {}), was),
+      );
       const because = `Application ${name} no longer reads ${sourcesText(was)}`;
       return before.manifests
-        .filter((one) => isInSource(one.file, was) && !stays.has(keyOf(one)))
+        .filter(
+          (one) =>
+            (!isManaged(one.owner) || (isRedefined && homeOf(one) === homeOf(old))) &&
+            isInSource(one.file, was) &&
+            !stays.has(keyOf(one)),
+        )
         .map((manifest) => ({ manifest, because }));
     });
 }

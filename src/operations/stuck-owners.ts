@@ -4,7 +4,7 @@ import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deploymen
 import { homeFolder } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { readFrom } from '../duplicates/place.ts';
-import { prunableAmong } from '../duplicates/prune.ts';
+import { guardOf, prunableAmong } from '../duplicates/prune.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import type { Scan } from './scan-manifests.ts';
 
@@ -39,24 +39,24 @@ export function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>
   return stuck;
 }
 
-/** One that a person has applied stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */
+/** One that nobody prunes stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */
 function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manifest[]): Deployment[] {
   const there = new Set(live.map(labelOf));
   const isPrunable = prunableAmong(before.manifests);
-  const left = before.manifests.filter(
-    (one) => one.deploys && !there.has(labelOf(one)) && !isManaged(one.owner) && !isPrunable(one),
-  );
-  return left.flatMap(deploymentsOf).filter(({ path }) => {
-    const inner = normalize(`/${path}/`);
-    const folders = before.files.flatMap(({ shown }) => {
-      const at = `/${shown}`.indexOf(inner);
-      return at < 0 ? [] : shown.slice(0, at + inner.length - 1);
-    });
-    return (
-      folders.length > 0 &&
-      [...new Set(folders)].every((one) => !after.files.some(({ shown }) => shown.startsWith(one)))
-    );
+  const stays = (one: Manifest): boolean => !isPrunable(one) || guardOf(one.deploys, one.owner) !== undefined;
+  const left = before.manifests.filter((one) => one.deploys && !there.has(labelOf(one)) && stays(one));
+  return left.flatMap(deploymentsOf).filter(({ path }) => folderAfter(path, before, after) === 'gone');
+}
+
+/** What the change makes of the folder that a path stood for; undefined where the input had none. */
+export function folderAfter(path: string, before: Scan, after: Scan): 'gone' | 'there' | undefined {
+  const inner = normalize(`/${path}/`);
+  const folders = before.files.flatMap(({ shown }) => {
+    const at = `/${shown}`.indexOf(inner);
+    return at < 0 ? [] : shown.slice(0, at + inner.length - 1);
   });
+  if (folders.length === 0) return undefined;
+  return [...new Set(folders)].some((one) => after.files.some(({ shown }) => shown.startsWith(one))) ? 'there' : 'gone';
 }
 
 /** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */

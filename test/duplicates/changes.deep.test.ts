@@ -260,7 +260,10 @@ describe('what a prune deletes', () => {
   it('is what one of two owners drops and the other still needs', async () => {
     const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'influxdb');
     const files = { 'one.yaml': application('one', 'x'), 'two.yaml': application('two', 'y'), 'x/a.yaml': claim };
-    const { changes, code } = await since(repository({ ...files, 'y/a.yaml': claim }, {}, ['two.yaml']), '--strict');
+    const { changes, code } = await since(
+      repository({ ...files, 'y/a.yaml': claim, 'y/b.yaml': web }, {}, ['y/a.yaml']),
+      '--strict',
+    );
     expect(changes.wouldDelete).toContainEqual(
       expect.objectContaining({
         name: 'data',

@@ -67,7 +67,7 @@ describe('an object that goes from one owner to another', () => {
       ['data kept by Prune=false'],
     ],
     [
-      'stays where its Application is deleted without the finalizer',
+      'stays where its Application is deleted without the finalizer, and has no folder any more',
       {
         ...rest,
         ...root,
@@ -75,7 +75,7 @@ describe('an object that goes from one owner to another', () => {
         'apps/a.yaml': application('a', 'a'),
         'a/c.yaml': claim,
       },
-      { ...rest, ...root, 'apps/b.yaml': application('b', 'b'), 'b/c.yaml': claim },
+      { 'b/y.yaml': rest['b/y.yaml'], ...root, 'apps/b.yaml': application('b', 'b'), 'b/c.yaml': claim },
       [],
       ['a'],
     ],

@@ -122,6 +122,31 @@ describe('what an owner reads, and whether it prunes, may change with the same c
     expect(await deletedBy(files, archived)).toEqual([]);
   });
 
+  it('an owner that gets another path, or leaves, can first sync its old folder', async () => {
+    const { 'a/c.yaml': held, ...rest } = files;
+    const moved = { ...rest, 'apps/a.yaml': application('a', 'b'), 'b/c.yaml': held };
+    expect(await deletedBy(files, moved)).toContain(CLAIM);
+    expect(await deletedBy(files, { ...without(moved, 'a/x.yaml'), 'b/x.yaml': other('x') })).toEqual([]);
+    expect(
+      await deletedBy(
+        { ...files, 'apps/a.yaml': plain('a'), 'apps/y.yaml': other('y') },
+        { ...without(rest, 'apps/a.yaml'), 'apps/y.yaml': other('y') },
+      ),
+    ).toContain(CLAIM);
+  });
+
+  it('an Application loses nothing when it reads an overlay of its folder', async () => {
+    const base = { ...files, 'a/kustomization.yaml': 'resources: [c.yaml, x.yaml]\n' };
+    const overlay = { 'prod/kustomization.yaml': 'resources: [../a]\n', 'apps/a.yaml': application('a', 'prod') };
+    expect(await deletedBy(base, { ...base, ...overlay })).toEqual([]);
+  });
+
+  it('an Application that is kept, and whose folder goes, deletes nothing', async () => {
+    const kept = cascading('a').replace('  name:', `  annotations: {${options('Prune=false')}}\n  name:`);
+    const left = { 'root.yaml': files['root.yaml'], 'apps/y.yaml': other('y') };
+    expect(await deletedBy({ ...files, ...left, 'apps/a.yaml': kept }, left)).toEqual([]);
+  });
+
   it('a hook is not pruned', async () => {
     const hook = marked(manifest('batch/v1', 'Job', 'migrate', 'influxdb'), 'argocd.argoproj.io/hook: PreSync');
     expect(await deletedBy({ ...files, 'a/job.yaml': hook }, files)).toEqual([]);

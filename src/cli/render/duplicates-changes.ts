@@ -70,13 +70,14 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
       '',
     ];
   const deleted = pruned.filter((one) => one.guard === undefined);
+  const isDeleted = (one: Manifest): boolean => deleted.some(({ manifest }) => label(manifest) === label(one));
   const handovers = handoverLines(handedOver, width, paint);
   return [
     ...handovers.slice(0, MOST_OWNERS).flatMap((lines) => [...lines, '']),
     ...more(handovers.length - MOST_OWNERS, 'changes of owners'),
     ...applications.slice(0, MOST).flatMap((one) => [...applicationLines(one, since, width, paint), '']),
     ...moved.slice(0, MOST).flatMap(({ before, after }) => {
-      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}. The first one is deleted, and the second one is created.`;
+      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}. The first one ${isDeleted(before) ? 'is deleted' : 'stays behind'}, and the second one is created.`;
       return [...wrapped(said, width, '', '  '), `  ${after.file}:${after.line}`];
     }),
     ...more(moved.length - MOST, 'changes of identity'),
