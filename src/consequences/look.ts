@@ -17,6 +17,7 @@ import {
   type ReadWorld,
   targetTime,
 } from '../ports/read-world.ts';
+import { heldByOwnerAmong } from './held-by-owner.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
 import { SETTINGS } from './rules/argocd-resources.ts';
 import { placesOfClaims } from './rules/claim-makers.ts';
@@ -62,11 +63,8 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     const objects = await withStrays([...listed.flat(), ...written, ...settings], changes, world, endpoint);
     const own = objects.map((object): Thing => ({ endpoint, object }));
     const starts = changes.some((change) => waitingDeletions.concerns(change));
-    const owners = await ownersOf(
-      own.filter((one) => starts || isHeldByOwner(one)),
-      own,
-      kube,
-    );
+    // an operator that starts may do anything to its sets
+    const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube);
     things.push(...own, ...owners.found);
     hidden.push(...owners.hidden);
   }
@@ -302,12 +300,6 @@ function reducedOf(object: KubeObject): KubeObject {
     },
     ...(phase !== undefined && { status: { phase } }),
   };
-}
-
-/** A set that leaves its claims behind takes no data along: who owns it matters only where an operator may start. */
-function isHeldByOwner({ object }: Thing): boolean {
-  if (object.kind !== 'StatefulSet') return true;
-  return fieldOf(object, 'spec', 'persistentVolumeClaimRetentionPolicy', 'whenDeleted') === 'Delete';
 }
 
 interface Owners {

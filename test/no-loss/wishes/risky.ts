@@ -114,6 +114,14 @@ export const RISKY = {
     ask: (seen, choose) =>
       write(choose(seen.owners().filter(isOurs)), { metadata: { ownerReferences: [NOBODY] } }, choose),
   },
+  // the set leaves its claims, and its pod is all that keeps one of them
+  'give the last owner of a set an owner that is gone': {
+    where: { ...BY_HAND, ownersOfSet: ['ConfigMap', 'ConfigMap'], isLeaving: true },
+    ask: patchOf(
+      { apiVersion: 'v1', kind: 'ConfigMap', name: 'db-owner-2', namespace: 'shop' },
+      { metadata: { ownerReferences: [NOBODY] } },
+    ),
+  },
   'point a volume at another claim': {
     rule: 'volume-binder',
     where: BY_HAND,
