@@ -36,7 +36,9 @@ export function consequencesIn(
 ): Consequence[][] {
   return changes.map((change) => {
     const event = eventOf(change, view);
-    return event ? played(event, view, rules) : [];
+    if (!event) return [];
+    // beside other Changes too: no rule may hold up what only stops a deployer
+    return played(event, view, onlyStops(change) ? [] : rules);
   });
 }
 

@@ -5,7 +5,7 @@ import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
-import { isCompared, isComparedOfLate } from './argocd-comparison.ts';
+import { appliesAll, isCompared, isComparedOfLate, writesIgnored } from './argocd-comparison.ts';
 import { mayStart, startsArgocd } from './started.ts';
 import {
   goesByLabel,
@@ -226,10 +226,12 @@ function replacedByForce(was: Thing | undefined, is: Thing, view: ClusterView): 
       ...reactionOf(one, `it is a hook, which ${nameOf(is)} deletes and makes anew at each sync`),
       may: true as const,
     }));
+  const isReplaced = (thing: Thing): boolean =>
+    [...optionsOf(thing), ...textsAt(is.object, 'spec', 'syncPolicy', 'syncOptions')].includes('Replace=true');
   const replaced = managedBy(is, view)
     .filter(({ thing }) => !isHook(thing))
     .filter(({ thing }) => isForced || optionsOf(thing).includes('Force=true'))
-    .filter(({ isSynced }) => isAsked || !isSynced)
+    .filter(({ thing, isSynced }) => isAsked || !isSynced || (appliesAll(is) && isReplaced(thing)))
     .map((one) => ({ ...reactionOf(one, through), may: true as const }));
   return [...hooks, ...replaced];
 }
@@ -245,7 +247,7 @@ function healed(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[
     .filter(
       ({ kind, isSynced, thing: { object } }) =>
         kind === 'PersistentVolume' &&
-        !isSynced &&
+        (!isSynced || writesIgnored(is, kind)) &&
         textAt(object, 'spec', 'persistentVolumeReclaimPolicy') === 'Retain',
     )
     .map(({ thing }) => ({ thing, through, data: goesAtOnce(thing, view) ? 'lost' : 'unknown', may: true }));

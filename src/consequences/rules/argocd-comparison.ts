@@ -1,4 +1,4 @@
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES, UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -18,6 +18,22 @@ export function isCompared({ object }: Thing): boolean {
   if (failed || !isJsonObject(compared)) return !failed;
   return ['source', 'sources', 'destination'].every(
     (field) => compared[field] === undefined || same(compared[field], fieldOf(object, 'spec', field)),
+  );
+}
+
+/** Whether its next sync applies the objects that are Synced as well: it does as soon as one object differs (argo-cd docs: sync-options). */
+export function appliesAll({ object }: Thing): boolean {
+  const options = textsAt(object, 'spec', 'syncPolicy', 'syncOptions');
+  return textAt(object, 'status', 'sync', 'status') !== 'Synced' && !options.includes('ApplyOutOfSyncOnly=true');
+}
+
+/** Whether that changes Synced objects of this kind: a difference that is ignored is written all the same, unless it is respected. */
+export function writesIgnored(application: Thing, kind: string): boolean {
+  const { object } = application;
+  return (
+    appliesAll(application) &&
+    !textsAt(object, 'spec', 'syncPolicy', 'syncOptions').includes('RespectIgnoreDifferences=true') &&
+    listAt(object, 'spec', 'ignoreDifferences').some((one) => [kind, '*'].includes(textAt(one, 'kind') ?? '*'))
   );
 }
 

@@ -4,7 +4,7 @@ import { isData, isKind, type Thing } from '../thing.ts';
 import { cascades } from './argocd-applications.ts';
 import { isKept, isRemote, managedBy } from './argocd-resources.ts';
 import { volumesOf } from './operators.ts';
-import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
+import { claimsOutside } from './stateful-set-claims.ts';
 
 /** All data that can go when an Application or an ApplicationSet gets a source that nobody here has read, at any depth. */
 export function dataBelow(top: Thing, view: ClusterView): Thing[] {
@@ -35,7 +35,8 @@ function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
       .filter(({ endpoint, object }) => endpoint === one.endpoint && object.metadata.namespace === metadata.name);
   return [
     ...view.ownedBy(metadata.uid),
-    ...(isKind(one, 'apps', 'StatefulSet') && deletesWhenScaled(one) ? claimsOutside(one, 0, view) : []),
+    // one sync can make a set smaller and let it delete claims, whatever its policy is now
+    ...(isKind(one, 'apps', 'StatefulSet') ? claimsOutside(one, 0, view) : []),
     ...(isCustom(apiVersion, kind) ? volumesOf(one, view) : []),
   ];
 }

@@ -7,14 +7,14 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
-import { isCompared } from './argocd-comparison.ts';
+import { isCompared, writesIgnored } from './argocd-comparison.ts';
 import { dataBelow, dataElsewhere } from './argocd-reach.ts';
 import { isKept, managedBy, marks, orphansIn, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
 import { volumesOf } from './operators.ts';
 import { keptByPodsIn } from './kept-by-pods.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
-import { claimsOutside } from './stateful-set-claims.ts';
+import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
 
 const ARGO = 'argoproj.io';
 const FLUX = 'toolkit.fluxcd.io';
@@ -72,6 +72,8 @@ function revisionsOf({ object }: Thing): (string | undefined)[] {
 function gitText(one: Thing): string {
   const [now, synced] = revisionsOf(one);
   if (now === undefined || synced === undefined || !isCompared(one)) return '';
+  // the Applications below it have repositories of their own
+  if (now === synced && deploysApplications(one)) return '';
   return now === synced
     ? '. Argo CD has seen no new commit since its last sync'
     : `. Git has CHANGED since its last sync: read the commits ${synced.slice(0, 7)}..${now.slice(0, 7)}`;
@@ -138,6 +140,7 @@ function throughApplication(application: Thing, view: ClusterView): readonly Thi
     ...(prunes(application) && isStale(application, view) ? dataBelow(application, view) : []),
     // "Synced" says nothing about another revision or another source
     ...writtenBack(application, view, isCompared(application)),
+    ...autoscaled(application, view),
     ...keptByPodsIn(changedPlaces(application), view),
     ...(deploysApplications(application) ? throughChildren(application, view) : []),
   ];
@@ -157,7 +160,7 @@ function throughChildren(application: Thing, view: ClusterView): readonly Thing[
   );
   if (children.length === 0 || !isCompared(application)) return deployedData(view);
   return children
-    .filter((one) => textAt(one, 'status') !== 'Synced')
+    .filter((one) => textAt(one, 'status') !== 'Synced' || writesIgnored(application, textAt(one, 'kind') ?? ''))
     .flatMap((child) => {
       const [kind = '', name] = ['kind', 'name'].map((field) => textAt(child, field));
       const live = view.ofKind(ARGO, kind).filter((one) => one.object.metadata.name === name);
@@ -175,7 +178,7 @@ function throughChildren(application: Thing, view: ClusterView): readonly Thing[
  */
 function writtenBack(application: Thing, view: ClusterView, isKnown: boolean): Thing[] {
   return managedBy(application, view).flatMap(({ thing, isSynced, differs }) => {
-    if (isSynced && isKnown) return [];
+    if (isSynced && isKnown && !writesIgnored(application, thing.object.kind)) return [];
     // a claim that cannot be changed is deleted and made anew, where its manifest says Force=true and Replace=true
     if (isKind(thing, '', 'PersistentVolumeClaim')) return differs === true ? [thing] : [];
     // one sync can make a set smaller and let it delete claims, whatever its policy is now
@@ -186,6 +189,17 @@ function writtenBack(application: Thing, view: ClusterView, isKnown: boolean): T
       ? view.ofKind('velero.io', 'Backup')
       : [];
   });
+}
+
+/** What an autoscaler says in the source is not known here, and so it may make any set of its namespace smaller. */
+function autoscaled(application: Thing, view: ClusterView): Thing[] {
+  const places = listAt(application.object, 'status', 'resources')
+    .filter((one) => textAt(one, 'kind') === 'HorizontalPodAutoscaler' && textAt(one, 'status') !== 'Synced')
+    .map((one) => textAt(one, 'namespace'));
+  return view
+    .ofKind('apps', 'StatefulSet')
+    .filter((set) => places.includes(set.object.metadata.namespace) && deletesWhenScaled(set))
+    .flatMap((set) => claimsOutside(set, 0, view));
 }
 
 /** Argo CD compares every three minutes (argo-cd docs: timeout.reconciliation). */

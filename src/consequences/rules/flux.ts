@@ -8,7 +8,6 @@ import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { dataBelow } from './argocd-reach.ts';
 import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
 import { mayStart, startedBy } from './started.ts';
-import { claimsOutside } from './stateful-set-claims.ts';
 import { keptByPodsIn } from './kept-by-pods.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -48,7 +47,7 @@ export const flux: ConsequenceRule = {
     if (!is) return deleted(was, view);
     const goesOn = isSuspended(was) && !isSuspended(is);
     if (goesOn && is.object.metadata.deletionTimestamp !== undefined) return deleted(is, view);
-    if (isOther(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
+    if (isOther(was, is) || isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
     if (!goesOn) return [];
     // what has been committed meanwhile cannot be read here
     return [...pruned(was, is, view).map((one) => ({ ...one, guess: true as const })), ...rolledOut(is, view)];
@@ -74,8 +73,7 @@ function afterMaking(made: Thing, view: ClusterView): Reaction[] {
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
   const through = `${nameOf(deployer)} may delete it: ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
   const deployed = deployedBy(deployer, view);
-  const members = deployed.flatMap((one) => (isKind(one, 'apps', 'StatefulSet') ? claimsOutside(one, 0, view) : []));
-  const reached = new Set([...deployed.flatMap((one) => dataBelow(one, view)), ...members]);
+  const reached = new Set(deployed.flatMap((one) => dataBelow(one, view)));
   const lost = [...reached].filter((one) => dataOf(one, view) === 'lost');
   const written = `${nameOf(deployer)} writes its manifest again. If that says policy Delete, the disk is no longer kept: put Retain into Git first`;
   return [
@@ -133,6 +131,14 @@ function isOther(was: Thing, is: Thing): boolean {
       !(field === 'force' && after?.[field] !== true) &&
       JSON.stringify(before?.[field]) !== JSON.stringify(after?.[field]),
   );
+}
+
+/** By these annotations a HelmRelease upgrades although nothing has changed, or tries again after it has given up. */
+function isForced(was: Thing, is: Thing): boolean {
+  return ['forceAt', 'resetAt'].some((word) => {
+    const [before, after] = [was, is].map(({ object }) => object.metadata.annotations?.[`reconcile.fluxcd.io/${word}`]);
+    return after !== undefined && after !== before;
+  });
 }
 
 /** A source that was suspended has not fetched what changed since. */
