@@ -329,7 +329,6 @@ test('with the rights of a viewer, and an API that does not answer, it says the 
   expect(extra.map(headOf)).toEqual([
     'what Argo CD would delete, and make again',
     'whether Kubernetes refuses a deletion (drctl run guard)',
-    'whether a backup has what would be lost',
     'whether a webhook would keep pods from starting',
     'whether backups are still made',
     'whether tokens would be made again',

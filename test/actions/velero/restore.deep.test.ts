@@ -148,7 +148,7 @@ describe('is blocked', () => {
     });
     expect(await bench.plan()).toMatchObject({
       effect: 'blocked',
-      because: expect.stringContaining('of data survives') as string,
+      because: expect.stringContaining('of data was made after the incident start') as string,
     });
   });
 });
