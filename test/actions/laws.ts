@@ -78,9 +78,9 @@ function doing(layOut: LayOut): void {
       if (refused && !ONLY_WARNS.test(refused.path)) said.push(`${planned} (after ${refused.verb} ${refused.path})`);
       await bench.quiet();
     }
-    expect(said.filter((one) => !/^(CannotSee|(blocked|changes: .*then it is blocked): .*\(403\))/.test(one))).toEqual(
-      [],
-    );
+    expect(
+      said.filter((one) => !/^(CannotSee|blocked: .*\(403\)|changes: .*then it is blocked: cannot see)/.test(one)),
+    ).toEqual([]);
     expect(said.length).toBeGreaterThan(reads.length / 2);
   });
 
