@@ -5,9 +5,9 @@ import { isForbidden } from '../ports/read-world.ts';
 export type IfAllowed = <One>(read: Promise<readonly One[]>) => Promise<readonly One[]>;
 
 /**
- * For reads that can only show more deployers: the ones that are known are stopped without them, since protection never waits for a right.
- * A missing right is never taken for "nothing there": once nothing is left to stop, this throws the CannotSee of the read.
- * `unseen` is its message, for the plan.
+ * Some reads can only show more deployers. If such a read is forbidden, the step first stops the deployers that it knows.
+ * A forbidden read never counts as "nothing there": when nothing is left to stop, this throws the CannotSee of that read.
+ * Until then, `unseen` holds the message of that error for the plan.
  */
 export async function stopFirst<Seen extends object>(
   observe: (ifAllowed: IfAllowed) => Promise<Seen>,

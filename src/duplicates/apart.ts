@@ -23,7 +23,8 @@ const TO_READ =
 /** Up to a folder that is named as a version. */
 const VERSION = /^(?:.*\/)?(?:[\w-]+-)?v?\d+\.\d+[^/]*(?=\/)/;
 
-const PATCH = /(?:^|[/._-])patch(?:[._-][^/]*)?\.(?:ya?ml|json)$/;
+/** Only at the end of the name: `patch-manager.yaml` is the manifest of a program. */
+const PATCH = /(?:^|[/._-])patch\.(?:ya?ml|json)$/;
 
 const BASE = /(?:^|\/)bases?\//;
 
@@ -66,7 +67,8 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
     const away = loose.find(isPutAway);
     if (away && applied.length < 2) return `${dirname(away.file)} may hold what is not applied`;
     const patch = loose.find(({ file, owner }) => !owner && PATCH.test(file));
-    if (patch && applied.length < 3) return `${patch.file} is named as a patch, and may not be applied by itself`;
+    if (patch && applied.length < 3 && !isArgoObject(collision))
+      return `${patch.file} is named as a patch, and may not be applied by itself`;
     const unnamed = loose.find(({ owner }) => owner?.isLeftOut);
     if (unnamed) return leftOutText(unnamed);
     const bases = new Set(

@@ -1,5 +1,4 @@
-import { isJsonObject } from '../model/json.ts';
-import { isTrue, Spelled, textOf } from './spelled.ts';
+import { isTrue, mapOf, textOf } from './spelled.ts';
 
 /** Where an Argo CD Application deploys, and from what: what makes it the one that it is. */
 export interface ApplicationTarget {
@@ -47,10 +46,6 @@ function sourceOf(source: unknown): ApplicationSource {
     path: textOf(fields['path']) ?? textOf(fields['chart']) ?? '',
     targetRevision: textOf(fields['targetRevision']) ?? '',
   };
-}
-
-function mapOf(value: unknown): Readonly<Record<string, unknown>> {
-  return isJsonObject(value) && !(value instanceof Spelled) ? value : {};
 }
 
 export function destinationText({ destination }: ApplicationTarget): string {

@@ -5,7 +5,7 @@ import { applicationTargetOf, isOwnCluster } from './application.ts';
 import { homeFolder, homeOf } from './identity.ts';
 import type { Naming } from './kustomization.ts';
 import type { Given, Manifest, Owner, VariableSource } from './manifest.ts';
-import { isTrue, mapsAt, textOf } from './spelled.ts';
+import { mapOf, isTrue, mapsAt, textOf } from './spelled.ts';
 
 /** One folder of a repository that an object puts into a cluster. */
 export interface Deployment {
@@ -237,10 +237,6 @@ function namingOf(fields: JsonObject, namespaceField: string): Partial<Naming> {
 
 function textsOf(value: Json | undefined): string[] {
   return Array.isArray(value) ? value.flatMap((one) => textOf(one) ?? []) : [];
-}
-
-function mapOf(value: unknown): JsonObject {
-  return isJsonObject(value) ? value : {};
 }
 
 /** Where the components of a deployment lie: Flux and Argo CD name them from the folder that they read. */

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isJsonObject, type JsonObject } from '../model/json.ts';
+import type { JsonObject } from '../model/json.ts';
 import { dataOf } from './contents.ts';
 import type { Manifest } from './manifest.ts';
 import type { Move } from './moves.ts';
 import { syncOptionsOf, takenWith, type Pruned } from './prune.ts';
 import { isManaged } from './managed.ts';
-import { textOf } from './spelled.ts';
+import { mapOf, textOf } from './spelled.ts';
 
 /** Fields of `spec` that the API server lets nobody change (Kubernetes, `ValidatePersistentVolumeClaimUpdate`, `ValidateStatefulSetUpdate`). */
 const FIXED: ReadonlyMap<string, readonly string[]> = new Map([
@@ -22,10 +22,12 @@ export function mayBeMadeAnew({ before, after }: Move): boolean {
 }
 
 /**
- * An object keeps its name, and its owner deletes it all the same, to make it again: Flux with `force` and Argo CD with `Force=true` do so
- * where a change is refused. With `Replace=true` too, Argo CD does so for any change. Only what takes data along is given.
+ * An owner can delete an object that keeps its name, to make it again. Flux with `force` and Argo CD with `Force=true` do so when the API
+ * server refuses a change. With `Replace=true` too, Argo CD does so for any change. Returns the object only if data goes with it.
  */
 export function madeAnew(manifest: Manifest, before: unknown, after: unknown): Pruned[] {
+  // drctl does not know the contents of one side, and so it knows of no change
+  if (before === undefined || after === undefined) return [];
   const [was, is] = [mapOf(dataOf(before)), mapOf(dataOf(after))];
   const takes = takenWith(manifest, was);
   const force = forceOf(manifest, is);
@@ -45,8 +47,4 @@ function forceOf({ owner }: Manifest, value: JsonObject): string | undefined {
     (marks) => textOf(mapOf(marks)['kustomize.toolkit.fluxcd.io/force'])?.toLowerCase() === 'enabled',
   );
   return isMarked || owner?.forces ? 'force' : undefined;
-}
-
-function mapOf(value: unknown): JsonObject {
-  return isJsonObject(value) ? value : {};
 }

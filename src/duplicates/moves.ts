@@ -34,7 +34,7 @@ export function compareIdentities(
   const all = pairs(removed, added);
   const leaves = leavingAmong(after, surroundings);
   const elsewhere = new Set(all.filter((one) => keepsName(one, surroundings) && leaves(one)).map((one) => one.before));
-  // nobody makes what nobody deploys
+  // the new manifest has no deployer, so no new object is made
   const isPutAside = (one: Move): boolean =>
     isManaged(one.before.owner) &&
     !isManaged(one.after.owner) &&
@@ -53,8 +53,8 @@ export function compareIdentities(
 }
 
 /**
- * Tells whether an object leaves a cluster that is still deployed to, for another one. A folder of a cluster that gets another name is no such
- * case. Nor is an owner that is sent elsewhere itself: it leaves its objects behind.
+ * Tells whether an object moves to another cluster while its old cluster still has a deployer. Two cases do not count: the folder of a
+ * cluster is renamed, or the owner itself gets another cluster. Such an owner leaves its objects behind.
  */
 function leavingAmong(after: readonly Manifest[], surroundings: Surroundings): (move: Move) => boolean {
   const ownerKey = ({ label, home, server, cluster }: Owner): string => [label, home, server, cluster].join('\0');

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../model/json.ts';
+import type { JsonObject } from '../model/json.ts';
 import type { NotRead } from '../ports/manifest-files.ts';
 import { applicationTargetOf } from './application.ts';
 import { labelOf, ownerOf, repositoryOf, sourcesIn } from './deployments.ts';
@@ -7,7 +7,7 @@ import type { Manifest } from './manifest.ts';
 import type { Move } from './moves.ts';
 import { RELEASE, takenFrom, type Pruned } from './prune.ts';
 import { isManaged } from './managed.ts';
-import { textOf } from './spelled.ts';
+import { mapOf, textOf } from './spelled.ts';
 
 /** A chart that an object installs. */
 interface Release {
@@ -147,8 +147,4 @@ function fluxOwner(one: Manifest): Pick<Manifest, 'owner'> {
   const remote = textOf(mapOf(mapOf(mapOf(one.installs?.['spec'])['kubeConfig'])['secretRef'])['name']);
   const server = remote === undefined ? one.owner.server : `the cluster of Secret ${remote}`;
   return { owner: { ...one.owner, label: labelOf(one), tool: 'flux', prunes: true, cascades: true, server } };
-}
-
-function mapOf(value: unknown): JsonObject {
-  return isJsonObject(value) ? value : {};
 }

@@ -31,3 +31,8 @@ export function mapsAt(value: unknown, key: string): JsonObject[] {
   const list: unknown = isJsonObject(value) ? value[key] : undefined;
   return Array.isArray(list) ? list.filter(isJsonObject) : [];
 }
+
+/** The value if it is a mapping, else an empty one. */
+export function mapOf(value: unknown): JsonObject {
+  return isJsonObject(value) && !(value instanceof Spelled) ? value : {};
+}

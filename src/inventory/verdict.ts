@@ -50,8 +50,7 @@ export function verdictsOf(
     if (!disk) return { state: 'in doubt', because: 'no cloud was asked about it' };
     const taken = strayed.find(({ name }) => name === row.pv)?.claim;
     if (taken) return { state: 'in doubt', because: `claim ${taken.namespace}/${taken.name} has it now` };
-    if (isNew(row))
-      return { state: 'new', because: 'new since the incident start; it may hold what was written since' };
+    if (isNew(row)) return { state: 'new', because: 'made after the incident start; it may hold newer data' };
     const others = (older.get(claim)?.length ?? 1) - 1;
     if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim` };
     if (taggedOwner !== '-' && claim !== '' && taggedOwner !== claim)

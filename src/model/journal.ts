@@ -120,7 +120,7 @@ export interface RunOpened extends Told {
   readonly driver: DriverRecord;
   readonly options: Json;
   readonly drill?: string;
-  /** The run of the same recovery before this one, which was aborted and has left something; and how many new volumes it has set aside. */
+  /** An earlier run of this recovery that was aborted and has left something. `setAside` counts the new volumes that it has set aside. */
   readonly after?: { readonly run: string; readonly setAside: number };
 }
 

@@ -91,12 +91,12 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ...leavingObjects(applications, before, after, surroundings),
     ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
-    ...syncedFirst(before, after),
+    ...(await syncedFirst(before, after)),
   ];
   const gone = [...moved.map((one) => one.before), ...removed];
   const handovers = handoversBetween(before.manifests, after.manifests, surroundings, isPrunable);
   const values = await valuesOf([...gone, ...[...leaving, ...handovers].map(({ manifest }) => manifest)], before);
-  const stuck = stuckIn(earlier, later, broken);
+  const stuck = await stuckIn(earlier, later, broken);
   const handedOver = handovers
     .filter(({ from }) => !stuck.has(from.label))
     .map((one): HandedOver => {
@@ -298,26 +298,26 @@ function droppedByOne(
 }
 
 /**
- * An owner that gets another path, or leaves the repository, is still as before until the one above it has synced. Meanwhile it can prune
- * by its old folder, as that is after the change. Only data is given: the rest is made again.
+ * An owner gets its new path, or is deleted, only when the owner above it syncs. Until then it reads its old folder at the new commit, and
+ * prunes what has left that folder. Returns only what holds data: the rest is made again.
  */
-function syncedFirst(before: Scan, after: Scan): Leaving[] {
+async function syncedFirst(before: Scan, after: Scan): Promise<Leaving[]> {
   const keyOf = ({ owner, path }: Deployment): string => [owner.label, owner.home, path].join('\0');
   const still = new Set(after.manifests.flatMap(deploymentsOf).map(keyOf));
   const files = new Set(after.files.map(({ shown }) => shown));
   const below = belowAmong(before.manifests);
-  const isChanged = (one: Deployment): boolean =>
-    one.owner.prunes && !still.has(keyOf(one)) && folderAfter(one.path, before, after) === 'there';
-  return before.manifests
-    .filter((one) => (isManaged(one.owner) || !isPutAway(one)) && deploymentsOf(one).some(isChanged))
-    .flatMap((owner) =>
-      below(owner)
-        .filter((one) => !files.has(one.file) && takenFrom(one) !== undefined)
-        .map((manifest) => ({
-          manifest,
-          because: `${labelOf(owner)} can first sync its old folder, which no longer has it`,
-        })),
-    );
+  const changed = new Set<Manifest>();
+  for (const owner of before.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one))))
+    for (const old of deploymentsOf(owner).filter((one) => one.owner.prunes && !still.has(keyOf(one))))
+      if ((await folderAfter(old.path, before, after)) === 'there') changed.add(owner);
+  return [...changed].flatMap((owner) =>
+    below(owner)
+      .filter((one) => !files.has(one.file) && (one.installs !== undefined || takenFrom(one) !== undefined))
+      .map((manifest) => ({
+        manifest,
+        because: `${labelOf(owner)} can first sync its old folder, which no longer has it`,
+      })),
+  );
 }
 
 /** An ApplicationSet deletes an Application that it no longer makes, also where another set makes one of that name for another cluster. */

@@ -51,6 +51,7 @@ export interface Scan {
   readonly files: readonly ManifestFile[];
   readonly objects: number;
   readonly reread: (file: string) => Promise<string>;
+  readonly hasFolder: ManifestFiles['hasFolder'];
 }
 
 interface Gathered {
@@ -87,6 +88,7 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles):
     unrendered: [...into.unrendered.values()],
     files: [...into.files.values()],
     reread: rereading(into, from),
+    hasFolder: (path) => from.hasFolder(path),
   };
 }
 

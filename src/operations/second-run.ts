@@ -14,7 +14,7 @@ import type { Toolbox } from './toolbox.ts';
 const LOOKED_AT = 5;
 
 /**
- * What a recovery has to know of the one before it. Gives the run that was aborted, where that has left something to clean up.
+ * Looks at the recovery before this one. Returns that run if it was aborted and has left something to clean up.
  * Throws AlreadyRecovered where a new run would only stop what the last one has brought back.
  */
 export async function afterEarlierRun(session: Session, tools: Toolbox): Promise<RunOpened['after']> {
@@ -24,12 +24,12 @@ export async function afterEarlierRun(session: Session, tools: Toolbox): Promise
   if (await onlyDisturbs(state, session, tools)) throw alreadyRecovered(shortRun(state.opened.run), state.endedAt);
   if (state.outcome !== 'aborted') return undefined;
   const left = leftoversOf(state).filter(({ kind }) => kind === 'volume' || kind === 'snapshot');
-  // one that has left nothing itself may have followed one that has
+  // the run before that one may have left something
   if (left.length === 0) return state.opened.after;
   return { run: state.opened.run, setAside: left.filter(({ kind }) => kind === 'volume').length };
 }
 
-/** `drctl plan` says that nothing is to do, and a run would all the same stop workloads first. */
+/** Whether nothing is missing, but a new run would still stop workloads first. */
 async function onlyDisturbs(earlier: RunState, session: Session, tools: Toolbox): Promise<boolean> {
   const last = lastRunOf(earlier, session);
   const isNewIncident = Date.parse(session.impactAt ?? '') > Date.parse(earlier.endedAt ?? '');
@@ -49,6 +49,7 @@ function alreadyRecovered(run: string, endedAt = ''): DrctlError {
       exit: 'refused',
       nextSteps: [
         `look again at what came back: drctl verify ${run}`,
+        'to keep volumes and stop deployers now, run protect-data',
         'if something has happened since then, give that time as --incident-start',
       ],
     },

@@ -13,7 +13,7 @@ import type { Scan } from './scan-manifests.ts';
  * exist" and syncs nothing, Flux reports that the path is not found: neither prunes before it has built the folder. The same holds for the owners of
  * `broken`: objects whose file cannot be read any more.
  */
-export function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): ReadonlySet<string> {
+export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): Promise<ReadonlySet<string>> {
   const deployments = before.manifests.flatMap(deploymentsOf);
   // a copy in an archive reads nothing
   const live = after.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)));
@@ -25,7 +25,7 @@ export function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>
   );
   const lost = deployments.filter((one) => failing.has(readFrom(one)) && !before.stuck.has(readFrom(one)));
   const stuck = new Set(
-    [...lost, ...leftWithoutFolder(before, after, live), ...broken].flatMap(({ owner }) =>
+    [...lost, ...(await leftWithoutFolder(before, after, live)), ...broken].flatMap(({ owner }) =>
       isManaged(owner) ? owner.label : [],
     ),
   );
@@ -39,24 +39,27 @@ export function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>
   return stuck;
 }
 
-/** One that nobody prunes stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */
-function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manifest[]): Deployment[] {
+/** An owner that nobody prunes stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */
+async function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manifest[]): Promise<Deployment[]> {
   const there = new Set(live.map(labelOf));
   const isPrunable = prunableAmong(before.manifests);
   const stays = (one: Manifest): boolean => !isPrunable(one) || guardOf(one.deploys, one.owner) !== undefined;
   const left = before.manifests.filter((one) => one.deploys && !there.has(labelOf(one)) && stays(one));
-  return left.flatMap(deploymentsOf).filter(({ path }) => folderAfter(path, before, after) === 'gone');
+  const deployments = left.flatMap(deploymentsOf);
+  const folders = await Promise.all(deployments.map(({ path }) => folderAfter(path, before, after)));
+  return deployments.filter((_, at) => folders[at] === 'gone');
 }
 
-/** What the change makes of the folder that a path stood for; undefined where the input had none. */
-export function folderAfter(path: string, before: Scan, after: Scan): 'gone' | 'there' | undefined {
+/** Whether the folder of a path is still there after the change. Any file keeps it, also a README. Undefined where the input had no such folder. */
+export async function folderAfter(path: string, before: Scan, after: Scan): Promise<'gone' | 'there' | undefined> {
   const inner = normalize(`/${path}/`);
   const folders = before.files.flatMap(({ shown }) => {
     const at = `/${shown}`.indexOf(inner);
     return at < 0 ? [] : shown.slice(0, at + inner.length - 1);
   });
   if (folders.length === 0) return undefined;
-  return [...new Set(folders)].some((one) => after.files.some(({ shown }) => shown.startsWith(one))) ? 'there' : 'gone';
+  const found = await Promise.all([...new Set(folders)].map((one) => after.hasFolder(one)));
+  return found.includes(true) ? 'there' : 'gone';
 }
 
 /** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */

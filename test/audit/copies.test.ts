@@ -37,16 +37,17 @@ describe('a disk counts as copied only where the backup can have it', () => {
   });
 
   describe('snapshots of claims that were deleted since are counted too', () => {
-    const failed = (kind: string, claim: string): KubeObject =>
-      make(`velero.io/v1 ${kind} velero/x`, {
-        labels: { 'velero.io/backup-name': 'all' },
-        annotations: { 'velero.io/pvc-name': claim },
-        spec: { pod: { namespace: 'shop', name: 'web' } },
-        status: { phase: 'Failed' },
-      });
+    const failed = { labels: { 'velero.io/backup-name': 'all' }, status: { phase: 'Failed' } };
 
-    it.each(['PodVolumeBackup', 'DataUpload'])('so none counts for a disk whose %s has failed', async (kind) => {
-      const dangers = await dangersIn(...two, backup('all', [], csi(2)), failed(kind, 'a'));
+    it.each([
+      make('velero.io/v1 PodVolumeBackup velero/x', {
+        ...failed,
+        annotations: { 'velero.io/pvc-name': 'a' },
+        spec: { pod: { namespace: 'shop', name: 'web' } },
+      }),
+      make('velero.io/v2alpha1 DataUpload velero/x', { ...failed, spec: { sourceNamespace: 'shop', sourcePVC: 'a' } }),
+    ])('so none counts for a disk whose $kind has failed', async (part) => {
+      const dangers = await dangersIn(...two, backup('all', [], csi(2)), part);
       expect(dangers).toEqual([expect.stringMatching(/no known copy: a\..*has not copied claim a/)]);
     });
 

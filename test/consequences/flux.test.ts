@@ -32,7 +32,7 @@ describe('Flux', () => {
     expect(after(world(shop), deleting(shop))).toEqual(LOST);
   });
 
-  test('a Kustomization loses nothing suspended, or with another interval; without pruning, and of what is marked, nobody can tell', () => {
+  test('what a Kustomization loses when it is suspended, does not prune, gets another interval, or has marked claims', () => {
     const path = { spec: { path: './empty' } };
     const suspended = kustomization({ suspend: true });
     expect(after(world(suspended), patching(suspended, path))).toEqual([]);

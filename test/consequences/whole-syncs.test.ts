@@ -7,13 +7,16 @@ import { after, claimed, make, patching } from './objects.ts';
 const SYNCED = { status: 'Synced' };
 const settings = listed('ConfigMap', 'settings', { status: 'OutOfSync' });
 const MEMBER = ['PersistentVolumeClaim shop/data-db-0: unknown, maybe'];
-const set = make('apps/v1 StatefulSet shop/db', {
-  spec: {
-    replicas: 1,
-    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
-    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
-  },
-});
+const setWith = (whenScaled: string): KubeObject[] => [
+  make('apps/v1 StatefulSet shop/db', {
+    spec: {
+      replicas: 1,
+      persistentVolumeClaimRetentionPolicy: { whenScaled },
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    },
+  }),
+  ...claimed('data-db-0', 'Delete'),
+];
 const ofSet = listed('StatefulSet', 'db', { group: 'apps', ...SYNCED });
 
 function startedWith(
@@ -29,7 +32,7 @@ function startedWith(
 
 describe('a sync applies the objects that are Synced too', () => {
   const ignoring = { ignoreDifferences: [{ group: 'apps', kind: 'StatefulSet', jsonPointers: ['/spec/replicas'] }] };
-  const members = [set, ...claimed('data-db-0', 'Delete')];
+  const members = setWith('Retain');
 
   test('and writes a number of members whose difference it ignores', () => {
     expect(startedWith(ignoring, [ofSet, settings], members)).toEqual(MEMBER);
@@ -46,10 +49,33 @@ describe('a sync applies the objects that are Synced too', () => {
     expect(startedWith({}, [claim, settings], uploads)).toEqual(['PersistentVolumeClaim shop/uploads: lost, maybe']);
     expect(startedWith({}, [claim], uploads)).toEqual([]);
   });
+});
 
-  test('an autoscaler that differs may make a set smaller', () => {
-    const autoscaler = listed('HorizontalPodAutoscaler', 'db', { group: 'autoscaling', status: 'OutOfSync' });
-    expect(startedWith({}, [ofSet, autoscaler], members)).toEqual(MEMBER);
+describe('a deployer can make any set smaller in a namespace in which it writes', () => {
+  const KINDS: [kind: string, group: string][] = [
+    ['HorizontalPodAutoscaler', 'autoscaling'],
+    ['ScaledObject', 'keda.sh'],
+    ['CronJob', 'batch'],
+  ];
+
+  test.each(KINDS)('Argo CD, by a %s', (kind, group) => {
+    const scaler = listed(kind, 'db', { group, status: 'OutOfSync' });
+    expect(startedWith({}, [scaler], setWith('Delete'))).toEqual(MEMBER);
+    expect(startedWith({}, [scaler], setWith('Retain'))).toEqual([]);
+    expect(startedWith({}, [{ ...scaler, namespace: 'wiki' }], setWith('Delete'))).toEqual([]);
+  });
+
+  test.each(KINDS)('Flux, by a %s', (kind, group) => {
+    const resumed = (namespace: string, whenScaled: string): string[] => {
+      const suspended = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', {
+        spec: { suspend: true },
+        status: { inventory: { entries: [{ id: `${namespace}_db_${group}_${kind}` }] } },
+      });
+      return after([suspended, ...setWith(whenScaled)], patching(suspended, { spec: { suspend: false } }));
+    };
+    expect(resumed('shop', 'Delete')).toEqual(MEMBER);
+    expect(resumed('shop', 'Retain')).toEqual([]);
+    expect(resumed('wiki', 'Delete')).toEqual([]);
   });
 });
 

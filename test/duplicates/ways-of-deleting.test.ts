@@ -135,16 +135,32 @@ describe('what an owner reads, and whether it prunes, may change with the same c
     ).toContain(CLAIM);
   });
 
+  it.each([
+    [CLAIM, claim()],
+    [
+      'HelmRelease',
+      `${manifest('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'db', 'influxdb')}spec: {chart: {spec: {chart: db}}}\n`,
+    ],
+  ])('a README keeps the old folder of a %s, and Flux can sync that folder', async (kind, held) => {
+    const root = { 'root.yaml': flux('root', 'apps') };
+    const before = { ...root, 'apps/a.yaml': flux('a', 'a'), 'a/c.yaml': held, 'a/README.md': 'The shop.' };
+    const moved = { ...root, 'apps/a.yaml': flux('a', 'b'), 'b/c.yaml': held };
+    expect(await deletedBy(before, { ...moved, 'a/README.md': 'See b.' })).toEqual([kind]);
+    expect(await deletedBy(before, moved)).toEqual([]);
+  });
+
   it('an Application loses nothing when it reads an overlay of its folder', async () => {
     const base = { ...files, 'a/kustomization.yaml': 'resources: [c.yaml, x.yaml]\n' };
     const overlay = { 'prod/kustomization.yaml': 'resources: [../a]\n', 'apps/a.yaml': application('a', 'prod') };
     expect(await deletedBy(base, { ...base, ...overlay })).toEqual([]);
   });
 
-  it('an Application that is kept, and whose folder goes, deletes nothing', async () => {
+  it('an Application that is kept deletes nothing if its whole folder goes', async () => {
     const kept = cascading('a').replace('  name:', `  annotations: {${options('Prune=false')}}\n  name:`);
     const left = { 'root.yaml': files['root.yaml'], 'apps/y.yaml': other('y') };
-    expect(await deletedBy({ ...files, ...left, 'apps/a.yaml': kept }, left)).toEqual([]);
+    const before = { ...files, ...left, 'apps/a.yaml': kept };
+    expect(await deletedBy(before, left)).toEqual([]);
+    expect(await deletedBy(before, { ...left, 'a/README.md': 'Moved away.' })).toContain(CLAIM);
   });
 
   it('a hook is not pruned', async () => {
@@ -243,4 +259,11 @@ it('a file in UTF-16 is read, and a loose patch is no certain duplicate', async 
   expect(await findingsOf({ 'x.yaml': other('x'), 'x.patch.yaml': wide })).toEqual([
     expect.stringMatching(/^possible/),
   ]);
+});
+
+it.each([
+  ['patch-manager.yaml', other('x'), manifest('v1', 'ConfigMap', 'x', 'influxdb', 'b')],
+  ['os-patch.yaml', application('a', 'a'), application('a', 'b')],
+])('%s is no patch', async (file, first, second) => {
+  expect(await findingsOf({ 'x.yaml': first, [file]: second })).toEqual([expect.stringMatching(/^duplicate/)]);
 });

@@ -269,8 +269,11 @@ test('after an aborted run the plan says what is done, and the end names what th
   assertCode(await place.run(['abort', run, '--because', 'start again']), 0);
 
   const page = (await place.run(['plan', NAME, '--target', 'sandbox'])).stdout.replaceAll(/\s+/g, ' ');
-  expect(page).toContain('NO NEED Nothing to do now in: Put claims back on their old volumes; Restore ZooKeeper');
-  expect(page).not.toMatch(/\d Restore ZooKeeper|WORST The last|name to type/);
+  expect(page).toContain(
+    'NO NEED These parts have nothing to do now: Put claims back on their old volumes; Restore ZooKeeper',
+  );
+  expect(page).toMatch(/WORST Already the case: The last/);
+  expect(page).not.toMatch(/\d Restore ZooKeeper|name to type/);
 
   const second = await place.run(['run', NAME, '--target', 'sandbox', '--yes'], { timeout: 180_000 });
   assertCode(second, 0);
@@ -284,3 +287,19 @@ test('after an aborted run the plan says what is done, and the end names what th
   expect(third.stderr).toContain('ALREADY RECOVERED');
   expect(place.writes()).toEqual([]);
 }, 400_000);
+
+test('without the right to list claims, Argo CD is frozen first, and the run does not call that done', async () => {
+  const automated = async () =>
+    Object.values(await applications()).filter((one) => JSON.stringify(one['spec']).includes('"automated"'));
+  expect(await automated()).not.toEqual([]);
+  await place.fault(
+    { verb: 'list', resource: 'persistentvolumeclaims' },
+    { status: { code: 403, reason: 'Forbidden' } },
+  );
+  const ran = await place.run(['run', 'protect-data', '--target', 'sandbox', '--param', 'namespace=shop', '--yes'], {
+    timeout: 120_000,
+  });
+  assertCode(ran, 7);
+  expect(ran.stdout).toContain('Cannot see all persistentvolumeclaims');
+  expect(await automated()).toEqual([]);
+}, 180_000);

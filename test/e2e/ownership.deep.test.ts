@@ -23,7 +23,8 @@ async function underWay(delayMs = 3_000) {
 }
 
 test('a second process on a driven run is turned away with the name of the owner', async () => {
-  const { child, ended, run } = await underWay();
+  // two programs must start in this time, also on a busy machine
+  const { child, ended, run } = await underWay(12_000);
   const second = await place.run(['resume', run, '--yes', '--json']);
   assertCode(second, 6);
   expect(second.json()).toMatchObject({ error: { code: 'DrivenByOther' } });

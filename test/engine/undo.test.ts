@@ -58,6 +58,7 @@ describe('undo', () => {
     const script = answers({ hold: 'go-on: wanted so' });
     expect(await bench.resume({ script })).toMatchObject({ exit: 'exceptions' });
     expect(bench.host.questions).toEqual(['a:hold', 'm:confirm']);
+    expect(bench.host.asked[0]?.text).toContain('then undone by drctl undo');
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
   });
 

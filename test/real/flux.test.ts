@@ -94,11 +94,19 @@ describe.skipIf(noFlux !== undefined)(`what the real Flux deletes${because}`, ()
   });
 });
 
+/** The question is about the claim of this namespace, and Flux stays suspended. */
+async function asksBeforeResume(namespace: string, path: string): Promise<void> {
+  const ran = await stage.act(...RESUME);
+  assertCode(ran, 4);
+  expect(ran.stdout + ran.stderr).toContain(`PersistentVolumeClaim ${namespace}/`);
+  expect(await read(path)).toHaveProperty('spec.suspend', true);
+}
+
 describe.skipIf(noFlux !== undefined)(`flux/reconciliation over the real Flux${because}`, () => {
   test('asks before Flux goes on while a disk has policy Delete, and not once that is kept', async () => {
     const path = await kustomize('barn');
     assertCode(await stage.act(...SUSPEND), 0);
-    assertCode(await stage.act(...RESUME), 4);
+    await asksBeforeResume('barn', path);
     assertCode(await stage.act('pv/retain', { namespace: 'barn' }), 0);
     assertCode(await stage.act(...RESUME), 0);
     expect(await read(path)).not.toHaveProperty('spec.suspend');
@@ -111,7 +119,7 @@ describe.skipIf(noFlux !== undefined)(`flux/reconciliation over the real Flux${b
     await repository.commit({ 'shed/all.yaml': [settings] });
     await soon('the commit to be fetched', async () => (await textOf(SOURCE, 'artifact')) !== before);
     await sleep(3_000);
-    assertCode(await stage.act(...RESUME), 4);
+    await asksBeforeResume('shed', path);
     await isForeseen(path, { spec: { suspend: null } }, 'shed');
   });
 
@@ -120,7 +128,7 @@ describe.skipIf(noFlux !== undefined)(`flux/reconciliation over the real Flux${b
     assertCode(await stage.act(...SUSPEND), 0);
     await patch(path, { spec: { path: './nothing' } });
     await soon('Flux to see it', async () => (await textOf(path, 'observedGeneration')) === '3');
-    assertCode(await stage.act(...RESUME), 4);
+    await asksBeforeResume('well', path);
     await isForeseen(path, { spec: { suspend: null } }, 'well');
   });
 

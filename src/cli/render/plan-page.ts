@@ -114,12 +114,9 @@ function needlessIn(plan: Plan): { readonly title: string; readonly steps: reado
 }
 
 function needlessTexts(needless: ReturnType<typeof needlessIn>): string[] {
-  if (needless.length === 0) return [];
-  const lost = needless.flatMap(({ steps }) => steps.flatMap((step) => step.lost ?? []));
-  return [
-    `Nothing to do now in: ${needless.map(({ title }) => title).join('; ')}.`,
-    ...lost.map((one) => `As before: ${one}.`),
-  ];
+  return needless.length === 0
+    ? []
+    : [`These parts have nothing to do now: ${needless.map(({ title }) => title).join('; ')}.`];
 }
 
 /** The parts with something to do, numbered. Where little of a part is left, that is named instead. */
@@ -145,7 +142,9 @@ function worstTexts(steps: readonly PlannedStep[], needless: ReadonlySet<Planned
     (step) => step.effect === 'unknown' && worstRisk((step.envelope ?? []).map(({ worst }) => worst)) === 'opaque',
   );
   return [
-    ...left.flatMap(({ lost }) => lost ?? []),
+    ...steps.flatMap((step) =>
+      step.lost === undefined ? [] : `${needless.has(step) ? 'Already the case: ' : ''}${step.lost}`,
+    ),
     ...followed,
     ...bad.map(({ text }) => text),
     ...(hidden.length === 0 ? [] : [`drctl cannot see the effects of: ${hidden.map(({ title }) => title).join(', ')}`]),

@@ -12,9 +12,9 @@ import { dataBelow, dataElsewhere } from './argocd-reach.ts';
 import { isKept, managedBy, marks, orphansIn, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
 import { volumesOf } from './operators.ts';
-import { keptByPodsIn } from './kept-by-pods.ts';
+import { keptByMembersIn, keptByPodsIn } from './kept-by-pods.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
-import { claimsOutside, deletesWhenScaled } from './stateful-set-claims.ts';
+import { claimsOutside } from './stateful-set-claims.ts';
 
 const ARGO = 'argoproj.io';
 const FLUX = 'toolkit.fluxcd.io';
@@ -140,13 +140,13 @@ function throughApplication(application: Thing, view: ClusterView): readonly Thi
     ...(prunes(application) && isStale(application, view) ? dataBelow(application, view) : []),
     // "Synced" says nothing about another revision or another source
     ...writtenBack(application, view, isCompared(application)),
-    ...autoscaled(application, view),
     ...keptByPodsIn(changedPlaces(application), view),
+    ...keptByMembersIn(changedPlaces(application), view),
     ...(deploysApplications(application) ? throughChildren(application, view) : []),
   ];
 }
 
-/** Namespaces in which a sync writes something: any of it may replace pods. */
+/** Namespaces in which a sync writes something: any of it may replace pods, or scale a set. */
 function changedPlaces(application: Thing): string[] {
   return listAt(application.object, 'status', 'resources')
     .filter((one) => textAt(one, 'status') !== 'Synced' || !isCompared(application))
@@ -189,17 +189,6 @@ function writtenBack(application: Thing, view: ClusterView, isKnown: boolean): T
       ? view.ofKind('velero.io', 'Backup')
       : [];
   });
-}
-
-/** What an autoscaler says in the source is not known here, and so it may make any set of its namespace smaller. */
-function autoscaled(application: Thing, view: ClusterView): Thing[] {
-  const places = listAt(application.object, 'status', 'resources')
-    .filter((one) => textAt(one, 'kind') === 'HorizontalPodAutoscaler' && textAt(one, 'status') !== 'Synced')
-    .map((one) => textAt(one, 'namespace'));
-  return view
-    .ofKind('apps', 'StatefulSet')
-    .filter((set) => places.includes(set.object.metadata.namespace) && deletesWhenScaled(set))
-    .flatMap((set) => claimsOutside(set, 0, view));
 }
 
 /** Argo CD compares every three minutes (argo-cd docs: timeout.reconciliation). */

@@ -8,7 +8,7 @@ import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { dataBelow } from './argocd-reach.ts';
 import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
 import { mayStart, startedBy } from './started.ts';
-import { keptByPodsIn } from './kept-by-pods.ts';
+import { keptByMembersIn, keptByPodsIn } from './kept-by-pods.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 const HELM = 'helm.toolkit.fluxcd.io';
@@ -66,16 +66,19 @@ function afterMaking(made: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * Flux never says beforehand what it will do, and neither its status nor a mark tells it: a commit may not be fetched yet, may force a
- * claim anew in spite of its mark, or make a set smaller (fact 74). So all data that a deployer can reach is in doubt, unless its volume is
- * kept. `why` says why it acts, as a sentence.
+ * Flux does not say beforehand what it will do. A commit that it has not fetched yet can replace a claim that has `prune: disabled`, or make
+ * a set smaller (fact 74). So all data that a deployer can reach is in doubt, unless its volume is kept.
+ * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
   const through = `${nameOf(deployer)} may delete it: ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
   const deployed = deployedBy(deployer, view);
-  const reached = new Set(deployed.flatMap((one) => dataBelow(one, view)));
+  const reached = new Set([
+    ...deployed.flatMap((one) => dataBelow(one, view)),
+    ...keptByMembersIn(placesOf(deployer, deployed), view),
+  ]);
   const lost = [...reached].filter((one) => dataOf(one, view) === 'lost');
-  const written = `${nameOf(deployer)} writes its manifest again. If that says policy Delete, the disk is no longer kept: put Retain into Git first`;
+  const written = `${nameOf(deployer)} writes this volume again, with the policy from Git. Check that Git says Retain: with Delete, the disk is no longer kept`;
   return [
     ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
     ...deployed
@@ -92,14 +95,18 @@ function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
   return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
 }
 
+/** Namespaces in which a deployer writes. */
+function placesOf({ object }: Thing, deployed: readonly Thing[]): string[] {
+  return [
+    textAt(object, 'spec', 'targetNamespace') ?? object.metadata.namespace,
+    ...listAt(object, 'status', 'inventory', 'entries').map((one) => textAt(one, 'id')?.split('_')[0]),
+    ...deployed.map((one) => one.object.metadata.namespace),
+  ].filter((one) => one !== undefined);
+}
+
 /** It replaces pods also where it prunes nothing. */
 function rolledOut(is: Thing, view: ClusterView): Reaction[] {
-  const deployed = deployedBy(is, view);
-  const places = [
-    textAt(is.object, 'spec', 'targetNamespace') ?? is.object.metadata.namespace,
-    ...listAt(is.object, 'status', 'inventory', 'entries').map((one) => textAt(one, 'id')?.split('_')[0]),
-    ...deployed.map(({ object }) => object.metadata.namespace),
-  ].filter((one) => one !== undefined);
+  const places = placesOf(is, deployedBy(is, view));
   const through = `only its pod still keeps it, and ${nameOf(is)} may replace that pod`;
   return keptByPodsIn(places, view).map((thing) => ({ thing, through, guess: true }));
 }
@@ -160,7 +167,7 @@ function acts(thing: Thing): boolean {
   return !isSuspended(thing) && (isKind(thing, HELM, 'HelmRelease') || may);
 }
 
-/** What it is set to delete is refused; of the rest a person is asked. */
+/** drctl refuses the change where `prune` or `force` can delete data. It asks about all other data that the deployer reaches. */
 function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (isSuspended(is)) return [];
   const what = prunes(is)

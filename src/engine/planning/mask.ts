@@ -46,7 +46,7 @@ function stepsBefore(phase: PlannedPhase, masked: ReadonlyMap<string, PlannedPha
   return [...masked.values()].filter((one) => seen.has(one.id)).flatMap((one) => [...one.steps]);
 }
 
-/** Whether it gives later steps no work, apart from the step that ends its hold. No step takes back a kept volume or a snapshot. */
+/** Whether a step makes no new work for later steps. The step that ends its hold does not count. No step undoes a kept volume or a snapshot. */
 function leavesAsItIs(step: PlannedStep): boolean {
   if (step.effect === 'blocked') return false;
   if (!isOpen(step) || step.hold !== undefined) return true;

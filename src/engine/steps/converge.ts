@@ -173,7 +173,7 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   return perform(batch.items, planned, loop);
 }
 
-/** Where a step that protects has found more since it was approved: what was approved, and is ready. It does not wait for that question. */
+/** A step that protects may find new objects after its approval. Returns the approved items that are ready: drctl does them before it asks about the new ones. */
 function approvedProtection(planned: PlannedStep, { instance, context, regressed }: StepLoop): readonly Item[] {
   if (!planned.protects || regressed || instance.step.rollout) return [];
   const verdict = verdictOn(planned, instance, context);

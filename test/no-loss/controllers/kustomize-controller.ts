@@ -29,27 +29,21 @@ async function fetch(source: KubeObject, { repository }: Sandbox, admin: Admin):
 }
 
 async function reconcile(one: KubeObject, sandbox: Sandbox, admin: Admin): Promise<void> {
+  if (fieldOf(one, 'spec', 'suspend') === true) return;
   const { generation = 1, namespace = '' } = one.metadata;
-  const isObserved = fieldOf(one, 'status', 'observedGeneration') === generation;
-  if (fieldOf(one, 'spec', 'suspend') === true) {
-    // fact 74
-    if (!isObserved) await admin.patch(nameOf(one), { status: { observedGeneration: generation } }, 'merge', 'status');
-    return;
-  }
   const name = textOf(one, 'spec', 'sourceRef', 'name');
   const source = sandbox.kubernetes.store.get('gitrepositories.source.toolkit.fluxcd.io', `${namespace}/${name}`);
   const revision = textOf(source, 'status', 'artifact', 'revision');
   const files = sandbox.repository.filesAt(revision);
   const isDone = textOf(one, 'status', 'lastAppliedRevision') === revision;
-  if (!files || (isDone && isObserved)) return;
+  if (!files || (isDone && fieldOf(one, 'status', 'observedGeneration') === generation)) return;
   const folder = textOf(one, 'spec', 'path').replace(/^\.\//, '');
   const objects = manifestsIn(files, folder, true).map((object) => markedBy(one, object));
   for (const object of objects) await admin.apply(object);
   const entries = objects.map((object) => ({ id: idOf(nameOf(object)), v: versionOf(object) }));
   const stale = inventoryOf(one).filter((old) => !entries.some(({ id }) => id === idOf(old)));
   await admin.patch(nameOf(one), { metadata: { finalizers: [FINALIZER] } });
-  const conditions = [{ type: 'Ready', status: 'True', observedGeneration: generation }];
-  const status = { inventory: { entries }, lastAppliedRevision: revision, observedGeneration: generation, conditions };
+  const status = { inventory: { entries }, lastAppliedRevision: revision, observedGeneration: generation };
   await admin.patch(nameOf(one), { status }, 'merge', 'status');
   if (fieldOf(one, 'spec', 'prune') === true) await prune(stale, one, admin);
 }
