@@ -33,7 +33,7 @@ describe('an Argo CD Application that syncs', () => {
     const plain = [app, ...claimed('uploads', 'Delete')];
     expect(after(plain, sync({ syncStrategy: { apply: { force: true } } }))).toEqual(MAY);
     expect(after([app, ...claimed('uploads', 'Delete', { annotations })], sync({}))).toEqual(MAY);
-    expect(after(plain, sync({}))).toEqual([]);
+    expect(after(plain, sync({}))).toEqual(['PersistentVolumeClaim shop/uploads: unknown, maybe']);
     for (const hook of ['helm.sh/hook', 'argocd.argoproj.io/hook'])
       expect(after([app, ...claimed('uploads', 'Delete', { annotations: { [hook]: 'PreSync' } })], sync({}))).toEqual(
         MAY,

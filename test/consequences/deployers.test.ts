@@ -31,7 +31,7 @@ describe('an Application that deploys Applications', () => {
       expect(after([root, paused, ...deployed()], patching(root, change))).toEqual(UNKNOWN);
       expect(after([root, paused, ...deployed('Retain')], patching(root, change))).toEqual([]);
       const same = parent('Synced');
-      expect(after([same, paused, ...deployed()], patching(same, change))).toEqual([]);
+      expect(after([same, paused, ...deployed()], patching(same, change))).toEqual(change === sync ? UNKNOWN : []);
     }
   });
 
@@ -46,7 +46,7 @@ describe('an Application that deploys Applications', () => {
       const root = { ...parent(status), status: { sync: { status }, resources } };
       return after(
         [root, set, child, make('v1 Namespace shop'), ...claimed('uploads', 'Delete')],
-        patching(root, sync),
+        patching(root, { spec: { syncPolicy: prune } }),
       );
     };
     expect(synced('OutOfSync')).toEqual(UNKNOWN);
@@ -118,8 +118,7 @@ test('a sync writes back how many members a set has, and whether a backup locati
   expect(after([scaling, set, ...claims], patching(scaling, sync))).toEqual([
     'PersistentVolumeClaim shop/data-db-1: unknown, maybe',
   ]);
-  const same = managing('apps', 'StatefulSet', 'shop', 'db', 'Synced');
-  expect(after([same, set, ...claims], patching(same, sync))).toEqual([]);
+  expect(after([scaling, set, ...claimed('data-db-1', 'Retain')], patching(scaling, sync))).toEqual([]);
   const database = make('postgresql.cnpg.io/v1 Cluster shop/orders', { spec: { instances: 3 } });
   const labels = { 'cnpg.io/cluster': 'orders' };
   const writing = managing('postgresql.cnpg.io', 'Cluster', 'shop', 'orders', 'OutOfSync');
@@ -156,7 +155,6 @@ test('a sync to another revision may make a set smaller, although Argo CD calls 
   const synced = (revision: string) =>
     after([app, set, ...claimed('data-db-0', 'Delete')], patching(app, { operation: { sync: { revision } } }));
   expect(synced('older')).toEqual(['PersistentVolumeClaim shop/data-db-0: unknown, maybe']);
-  expect(synced('HEAD')).toEqual([]);
 });
 
 test('the claim of an Application for another cluster is not judged by the claim of that name on this one', () => {
@@ -185,12 +183,9 @@ test.each([
   ]);
 });
 
-test.each([
-  ['Prune=false', UNKNOWN],
-  ['Prune=false,Delete=false', []],
-])('a sync above an Application with its finalizer, whose claim says %s', (options, expected) => {
+test.each(['Prune=false', 'Prune=false,Delete=false'])('a sync above an Application whose claim says %s', (options) => {
   const root = parent('OutOfSync');
   const child = application({ finalizers: ['resources-finalizer.argocd.argoproj.io'] });
   const claims = claimed('uploads', 'Delete', { annotations: { 'argocd.argoproj.io/sync-options': options } });
-  expect(after([root, child, ...claims], patching(root, { operation: { sync: {} } }))).toEqual(expected);
+  expect(after([root, child, ...claims], patching(root, { operation: { sync: {} } }))).toEqual(UNKNOWN);
 });

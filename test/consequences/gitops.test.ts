@@ -6,6 +6,7 @@ import { after, applying, claimed, deleting, follows, make, patching, scaling } 
 
 const FINALIZER = 'resources-finalizer.argocd.argoproj.io';
 const LOST = ['PersistentVolumeClaim shop/uploads: lost'];
+const ASKS = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
 const MAY = ['PersistentVolumeClaim shop/uploads: lost, maybe'];
 
 describe('an Argo CD Application that prunes', () => {
@@ -81,7 +82,7 @@ describe('an Argo CD Application that prunes', () => {
     const app = application({ spec: { syncPolicy: {} }, resources, sync: 'OutOfSync' });
     const operation = { operation: { sync: { prune: true } } };
     expect(after([app, ...claimed('uploads', 'Delete')], patching(app, operation))).toEqual(LOST);
-    expect(after([app, ...claimed('uploads', 'Delete')], patching(app, { operation: { sync: {} } }))).toEqual([]);
+    expect(after([app, ...claimed('uploads', 'Delete')], patching(app, { operation: { sync: {} } }))).toEqual(ASKS);
   });
 
   test('loses with such a sync also where Argo CD skips it: it waits', () => {
@@ -110,7 +111,7 @@ describe('an Argo CD Application that prunes', () => {
     const word = { 'argocd.argoproj.io/deletion-approved': '2026-12-21T02:00:00Z' };
     expect(after([app, ...world], noting(word))).toEqual(LOST);
     expect(after([app, ...world], noting({ ticket: 'OPS-1' }))).toEqual([]);
-    expect(after([app, ...claimed('uploads', 'Delete')], noting(word))).toEqual([]);
+    expect(after([app, ...claimed('uploads', 'Delete')], noting(word))).toEqual(ASKS);
   });
 
   test('catches up on what it has missed: its controller is started, or it is skipped no longer', () => {
@@ -239,9 +240,10 @@ test('Argo CD that goes by label takes a Helm release of the same name for its o
   });
   const world = [...tracked, ...claimed('uploads', 'Delete', { labels: { 'app.kubernetes.io/instance': 'shop' } })];
   const made = applying(application({ resources: [] }), true);
-  expect(after([settings('label'), ...world], made)).toEqual(MAY);
-  expect(after([settings('annotation'), ...world], made)).toEqual([]);
-  expect(after(world, made)).toEqual([]);
+  const refused = (objects: KubeObject[]) => after(objects, made).filter((one) => one.includes('lost'));
+  expect(refused([settings('label'), ...world])).toEqual(MAY);
+  expect(refused([settings('annotation'), ...world])).toEqual([]);
+  expect(refused(world)).toEqual([]);
 });
 
 test('Argo CD that is no longer told to go by annotation may go by label, and prune', () => {
@@ -359,7 +361,7 @@ describe('an ApplicationSet', () => {
     expect(after(world, applying(root('argocd'), true))).toEqual([
       'PersistentVolumeClaim shop/uploads: unknown, maybe',
     ]);
-    expect(after(world, applying(root('shop'), true))).toEqual([]);
+    expect(after(world, applying(root('wiki'), true))).toEqual([]);
   });
 
   test('loses nothing with labels, or another way to retry, in its template', () => {

@@ -75,9 +75,10 @@ test('a sync that brings a ConfigMap back may let a scale-down go on', () => {
     spec: { syncPolicy: {} },
     resources: [listed('ConfigMap', 'settings', { status: 'OutOfSync' })],
   });
-  expect(after([off, ...shrinking('Delete')], patching(off, { spec: { syncPolicy: prune } }))).toEqual(
-    asks('data-db-1'),
-  );
+  expect(after([off, ...shrinking('Delete')], patching(off, { spec: { syncPolicy: prune } }))).toEqual([
+    ...asks('data-db-0'),
+    ...asks('data-db-1'),
+  ]);
 });
 
 test('an Application that no longer ignores the replicas may make a set smaller; one that ignores more does not', () => {
@@ -85,7 +86,10 @@ test('an Application that no longer ignores the replicas may make a set smaller;
   const resources = [listed('StatefulSet', 'db', { group: 'apps', status: 'Synced' })];
   const shop = application({ spec: { ignoreDifferences: [replicas] }, resources });
   const objects = [shop, ...shrinking('Delete', 'Delete', 2)];
-  expect(after(objects, patching(shop, { spec: { ignoreDifferences: null } }))).toEqual(asks('data-db-0'));
+  expect(after(objects, patching(shop, { spec: { ignoreDifferences: null } }))).toEqual([
+    ...asks('data-db-0'),
+    ...asks('data-db-1'),
+  ]);
   expect(after(objects, patching(shop, { spec: { ignoreDifferences: [replicas, { kind: 'Job' }] } }))).toEqual([]);
 });
 
@@ -93,7 +97,10 @@ test('a sync of a set that differs may write fewer members and whenScaled: Delet
   const resources = [listed('StatefulSet', 'db', { group: 'apps', status: 'OutOfSync' })];
   const off = application({ spec: { syncPolicy: {} }, resources });
   const starting = patching(off, { spec: { syncPolicy: prune } });
-  expect(after([off, ...shrinking('Delete', 'Retain', 2)], starting)).toEqual(asks('data-db-0'));
+  expect(after([off, ...shrinking('Delete', 'Retain', 2)], starting)).toEqual([
+    ...asks('data-db-0'),
+    ...asks('data-db-1'),
+  ]);
   expect(after([off, ...shrinking('Retain', 'Retain', 2)], starting)).toEqual([]);
 });
 

@@ -7,7 +7,7 @@ import { after, claimed, make, patching } from './objects.ts';
 const SYNCED = { status: 'Synced' };
 const settings = listed('ConfigMap', 'settings', { status: 'OutOfSync' });
 const MEMBER = ['PersistentVolumeClaim shop/data-db-0: unknown, maybe'];
-const setWith = (whenScaled: string): KubeObject[] => [
+const setWith = (whenScaled: string, policy: 'Delete' | 'Retain' = 'Delete'): KubeObject[] => [
   make('apps/v1 StatefulSet shop/db', {
     spec: {
       replicas: 1,
@@ -15,7 +15,7 @@ const setWith = (whenScaled: string): KubeObject[] => [
       volumeClaimTemplates: [{ metadata: { name: 'data' } }],
     },
   }),
-  ...claimed('data-db-0', 'Delete'),
+  ...claimed('data-db-0', policy),
 ];
 const ofSet = listed('StatefulSet', 'db', { group: 'apps', ...SYNCED });
 
@@ -34,12 +34,25 @@ describe('a sync applies the objects that are Synced too', () => {
   const ignoring = { ignoreDifferences: [{ group: 'apps', kind: 'StatefulSet', jsonPointers: ['/spec/replicas'] }] };
   const members = setWith('Retain');
 
-  test('and writes a number of members whose difference it ignores', () => {
-    expect(startedWith(ignoring, [ofSet, settings], members)).toEqual(MEMBER);
-    expect(startedWith({}, [ofSet, settings], members)).toEqual([]);
+  test('so one ConfigMap that differs is enough for a question, whatever the options say', () => {
+    for (const spec of [ignoring, {}])
+      for (const options of [[], ['RespectIgnoreDifferences=true'], ['ApplyOutOfSyncOnly=true']])
+        expect(startedWith(spec, [ofSet, settings], members, options)).toEqual(MEMBER);
+  });
+
+  test('but no sync begins where all is Synced', () => {
     expect(startedWith(ignoring, [ofSet], members)).toEqual([]);
-    for (const option of ['RespectIgnoreDifferences=true', 'ApplyOutOfSyncOnly=true'])
-      expect(startedWith(ignoring, [ofSet, settings], members, [option])).toEqual([]);
+  });
+
+  test('and writes policy Delete back on a volume, where the settings of Argo CD hide that difference', () => {
+    const applied = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+    const volume = make('v1 PersistentVolume static', {
+      annotations: { 'kubectl.kubernetes.io/last-applied-configuration': applied },
+      spec: { persistentVolumeReclaimPolicy: 'Retain' },
+    });
+    const ofVolume = { version: 'v1', kind: 'PersistentVolume', name: 'static', ...SYNCED };
+    expect(startedWith({}, [ofVolume, settings], [volume])).toEqual(['PersistentVolume static: unknown, maybe']);
+    expect(startedWith({}, [ofVolume], [volume])).toEqual([]);
   });
 
   test('and replaces a claim that says Force and Replace', () => {
@@ -51,7 +64,7 @@ describe('a sync applies the objects that are Synced too', () => {
   });
 });
 
-describe('a deployer can make any set smaller in a namespace in which it writes', () => {
+describe('a deployer can delete any claim in a namespace in which it writes', () => {
   const KINDS: [kind: string, group: string][] = [
     ['HorizontalPodAutoscaler', 'autoscaling'],
     ['ScaledObject', 'keda.sh'],
@@ -60,21 +73,26 @@ describe('a deployer can make any set smaller in a namespace in which it writes'
 
   test.each(KINDS)('Argo CD, by a %s', (kind, group) => {
     const scaler = listed(kind, 'db', { group, status: 'OutOfSync' });
-    expect(startedWith({}, [scaler], setWith('Delete'))).toEqual(MEMBER);
-    expect(startedWith({}, [scaler], setWith('Retain'))).toEqual([]);
-    expect(startedWith({}, [{ ...scaler, namespace: 'wiki' }], setWith('Delete'))).toEqual([]);
+    // a commit can take the set over, and change what it does with its claims
+    for (const whenScaled of ['Delete', 'Retain'])
+      expect(startedWith({}, [scaler], setWith(whenScaled))).toEqual(MEMBER);
+    expect(startedWith({}, [scaler], setWith('Delete', 'Retain'))).toEqual([]);
+    const elsewhere = { destination: { namespace: 'wiki' } };
+    expect(startedWith(elsewhere, [{ ...scaler, namespace: 'wiki' }], setWith('Delete'))).toEqual([]);
+    expect(startedWith(elsewhere, [scaler], setWith('Delete'))).toEqual(MEMBER);
   });
 
   test.each(KINDS)('Flux, by a %s', (kind, group) => {
-    const resumed = (namespace: string, whenScaled: string): string[] => {
+    const resumed = (namespace: string, whenScaled: string, policy?: 'Retain'): string[] => {
       const suspended = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', {
         spec: { suspend: true },
         status: { inventory: { entries: [{ id: `${namespace}_db_${group}_${kind}` }] } },
       });
-      return after([suspended, ...setWith(whenScaled)], patching(suspended, { spec: { suspend: false } }));
+      return after([suspended, ...setWith(whenScaled, policy)], patching(suspended, { spec: { suspend: false } }));
     };
     expect(resumed('shop', 'Delete')).toEqual(MEMBER);
-    expect(resumed('shop', 'Retain')).toEqual([]);
+    expect(resumed('shop', 'Retain')).toEqual(MEMBER);
+    expect(resumed('shop', 'Delete', 'Retain')).toEqual([]);
     expect(resumed('wiki', 'Delete')).toEqual([]);
   });
 });

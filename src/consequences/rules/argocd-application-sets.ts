@@ -5,9 +5,9 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { ARGO, cascades, PLACE, prunedOnceStarted } from './argocd-applications.ts';
-import { dataBelow } from './argocd-reach.ts';
 import { orphansIn } from './argocd-resources.ts';
 import { policyOf, rewrites, switchedOnBy, templatesOf } from './argocd-templates.ts';
+import { dataInReach } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
 
 /**
@@ -96,7 +96,7 @@ function rewritten(set: Thing, view: ClusterView): Reaction[] {
     .flatMap((thing) => [
       { thing, through, may: true as const },
       // without a finalizer nothing goes with it, but it prunes what its new source does not have
-      ...(cascades(thing) || !prunes(set) ? [] : dataBelow(thing, view)).map((data) => ({
+      ...(cascades(thing) || !prunes(set) ? [] : dataInReach([thing], view)).map((data) => ({
         thing: data,
         through,
         guess: true as const,

@@ -247,7 +247,7 @@ function healed(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[
     .filter(
       ({ kind, isSynced, thing: { object } }) =>
         kind === 'PersistentVolume' &&
-        (!isSynced || writesIgnored(is, kind)) &&
+        (!isSynced || writesIgnored(is, kind) || (appliesAll(is) && writtenBackOf(object)?.policy === 'Delete')) &&
         textAt(object, 'spec', 'persistentVolumeReclaimPolicy') === 'Retain',
     )
     .map(({ thing }) => ({ thing, through, data: goesAtOnce(thing, view) ? 'lost' : 'unknown', may: true }));

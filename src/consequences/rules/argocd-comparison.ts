@@ -56,6 +56,14 @@ export function isComparedOfLate(was: Thing, is: Thing, { now }: ClusterView): b
   return at === undefined || now - Date.parse(at) < (isAsked ? WHEN_ASKED : YOUNG);
 }
 
+/** Whether auto-sync has nothing to do: Argo CD starts a sync by itself only for an Application that is OutOfSync (argo-cd docs: auto_sync). */
+export function isAtRest(was: Thing, is: Thing, view: ClusterView): boolean {
+  const isSynced =
+    textAt(is.object, 'status', 'sync', 'status') === 'Synced' &&
+    listAt(is.object, 'status', 'resources').every((one) => textAt(one, 'status') !== 'OutOfSync');
+  return isSynced && fieldOf(is.object, 'operation') === undefined && isComparedOfLate(was, is, view);
+}
+
 function same(a: unknown, b: unknown): boolean {
   return JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
 }

@@ -17,8 +17,6 @@ export interface Managed {
   readonly prunable: boolean;
   /** Its last comparison says that it is as in the source. */
   readonly isSynced: boolean;
-  /** Its last comparison says that it is in the source, with other content. */
-  readonly differs?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;
 }
@@ -95,8 +93,7 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
   const isSynced = textAt(one, 'status') === 'Synced';
   const endpoints = application.endpoint === 'argocd' ? (['cluster', 'argocd'] as const) : (['cluster'] as const);
   const thing = endpoints.map((endpoint) => view.find({ endpoint, object: named })).find((live) => live !== undefined);
-  const differs = textAt(one, 'status') === 'OutOfSync' && !prunable;
-  if (thing && !isNamesake(thing, application, view)) return { thing, kind, prunable, isSynced, differs, seen: true };
+  if (thing && !isNamesake(thing, application, view)) return { thing, kind, prunable, isSynced, seen: true };
   // under its plain name it would take the place of this cluster's object in the view
   const object = thing
     ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }

@@ -1,20 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../model/json.ts';
-import { isCustom } from '../../inventory/custom-kinds.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
-import { isCompared, writesIgnored } from './argocd-comparison.ts';
-import { dataBelow, dataElsewhere } from './argocd-reach.ts';
-import { isKept, managedBy, marks, orphansIn, trackedBy } from './argocd-resources.ts';
+import { isAtRest, isCompared } from './argocd-comparison.ts';
+import { isKept, marks, orphansIn, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
-import { volumesOf } from './operators.ts';
-import { keptByMembersIn, keptByPodsIn } from './kept-by-pods.ts';
+import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
-import { claimsOutside } from './stateful-set-claims.ts';
 
 const ARGO = 'argoproj.io';
 const FLUX = 'toolkit.fluxcd.io';
@@ -47,22 +42,9 @@ export const deployers: ConsequenceRule = {
   react({ was, is }: ObjectEvent, view): Reaction[] {
     if (!is) return [];
     const reach = reachOfStart({ ...(was && { was }), is }, view) ?? reachOf({ ...(was && { was }), is }, view);
-    // the volumes of another cluster cannot be looked at
-    const mayBeLost = (one: Thing): boolean => view.find(one) === undefined || dataOf(one, view) === 'lost';
-    const [first, ...more] = new Set(reach.filter((one) => isData(one) && mayBeLost(one)));
-    if (!first) return [];
-    const others = more.length > 0 ? ` and ${more.length} more` : '';
-    const through = `${nameOf(is)} may let it${others} be deleted${stateText(first, view)}${gitText(is)}. To keep the disks in any case, run keep-volumes (pv/retain) for their namespace first`;
-    return [{ thing: first, through, data: 'unknown', may: true }];
+    return doubtsAbout(reach.filter(isData), `${nameOf(is)} may let it be deleted${gitText(is)}`, view);
   },
 };
-
-function stateText(data: Thing, view: ClusterView): string {
-  if (view.find(data) === undefined) return '. It is on another cluster';
-  return data.object.metadata.deletionTimestamp === undefined
-    ? ''
-    : '. It is Terminating, and goes when its pod is replaced';
-}
 
 function revisionsOf({ object }: Thing): (string | undefined)[] {
   return [['sync'], ['operationState', 'syncResult']].map((path) => textAt(object, 'status', ...path, 'revision'));
@@ -81,12 +63,13 @@ function gitText(one: Thing): string {
 
 /** Undefined where no program of Argo CD starts. Of sets with lists alone, the rule of ApplicationSets knows what goes. */
 function reachOfStart(event: ObjectEvent, view: ClusterView): readonly Thing[] | undefined {
-  if (startsArgocd(event)) return view.ofKind(ARGO, 'Application').flatMap((one) => throughApplication(one, view));
+  if (startsArgocd(event))
+    return view.ofKind(ARGO, 'Application').flatMap((one) => (acts(one) ? throughSync(one, view) : []));
   if (!startedBy(event).includes('argocd-applicationset-controller')) return undefined;
   return view
     .ofKind(ARGO, 'ApplicationSet')
     .flatMap((set) => (isFullyKnown(set) ? [...switchedOnBy(set, view), ...trimmedBy(set, view)] : [set]))
-    .flatMap((one) => dataBelow(one, view));
+    .flatMap((one) => dataInReach([one], view));
 }
 
 function isListed({ object }: Thing): boolean {
@@ -102,7 +85,8 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (was && ignoresLess(was, is)) return throughIgnored(is, view);
   if (was && isDeepStrictEqual(tellingOf(was), tellingOf(is))) return [];
   const { kind, metadata } = is.object;
-  if (isKind(is, ARGO, 'Application')) return throughApplication(is, view);
+  if (isKind(is, ARGO, 'Application'))
+    return acts(is) && !(was && isAtRest(was, is, view)) ? throughSync(is, view) : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
   if (kind === 'Restore') return broughtBack(is, view);
   if (kind === 'AppProject' || groupOf(is.object.apiVersion) === `source.${FLUX}`)
@@ -128,75 +112,32 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
   if (!isKind(deployer, ARGO, 'Application'))
     return [
       ...throughSet(undefined, deployer, view),
-      ...view.ownedBy(deployer.object.metadata.uid).flatMap((one) => dataBelow(one, view)),
+      ...view.ownedBy(deployer.object.metadata.uid).flatMap((one) => dataInReach([one], view)),
     ];
-  return acts(deployer) ? [...throughApplication(deployer, view), ...writtenBack(deployer, view, false)] : [];
-}
-
-/** What it prunes itself, its last comparison tells the rule of Applications, as long as that is young. */
-function throughApplication(application: Thing, view: ClusterView): readonly Thing[] {
-  if (!acts(application)) return [];
-  return [
-    ...(prunes(application) && isStale(application, view) ? dataBelow(application, view) : []),
-    // "Synced" says nothing about another revision or another source
-    ...writtenBack(application, view, isCompared(application)),
-    ...keptByPodsIn(changedPlaces(application), view),
-    ...keptByMembersIn(changedPlaces(application), view),
-    ...(deploysApplications(application) ? throughChildren(application, view) : []),
-  ];
-}
-
-/** Namespaces in which a sync writes something: any of it may replace pods, or scale a set. */
-function changedPlaces(application: Thing): string[] {
-  return listAt(application.object, 'status', 'resources')
-    .filter((one) => textAt(one, 'status') !== 'Synced' || !isCompared(application))
-    .flatMap((one) => textAt(one, 'namespace') ?? []);
-}
-
-/** It writes the Applications and ApplicationSets again that differ from its source, and makes anew those that are gone. */
-function throughChildren(application: Thing, view: ClusterView): readonly Thing[] {
-  const children = listAt(application.object, 'status', 'resources').filter((one) =>
-    APPLICATIONS.has(textAt(one, 'kind') ?? ''),
-  );
-  if (children.length === 0 || !isCompared(application)) return deployedData(view);
-  return children
-    .filter((one) => textAt(one, 'status') !== 'Synced' || writesIgnored(application, textAt(one, 'kind') ?? ''))
-    .flatMap((child) => {
-      const [kind = '', name] = ['kind', 'name'].map((field) => textAt(child, field));
-      const live = view.ofKind(ARGO, kind).filter((one) => one.object.metadata.name === name);
-      const orphans = orphansIn(view).filter(({ owner }) => owner === name || kind === 'ApplicationSet');
-      return [
-        ...live.flatMap((one) => [...dataBelow(one, view), ...dataElsewhere(one, view)]),
-        ...orphans.map(({ thing }) => thing),
-      ];
-    });
+  return acts(deployer) ? throughSync(deployer, view) : [];
 }
 
 /**
- * A sync writes back the number of members, of a StatefulSet and of a database that an operator runs, and whether a storage location
- * may be written to: claims and expired backups may go.
+ * A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. A parent
+ * also makes anew the Applications that are gone.
  */
-function writtenBack(application: Thing, view: ClusterView, isKnown: boolean): Thing[] {
-  return managedBy(application, view).flatMap(({ thing, isSynced, differs }) => {
-    if (isSynced && isKnown && !writesIgnored(application, thing.object.kind)) return [];
-    // a claim that cannot be changed is deleted and made anew, where its manifest says Force=true and Replace=true
-    if (isKind(thing, '', 'PersistentVolumeClaim')) return differs === true ? [thing] : [];
-    // one sync can make a set smaller and let it delete claims, whatever its policy is now
-    if (isKind(thing, 'apps', 'StatefulSet')) return claimsOutside(thing, 0, view);
-    if (isCustom(thing.object.apiVersion, thing.object.kind)) return volumesOf(thing, view);
-    return isKind(thing, 'velero.io', 'BackupStorageLocation') &&
-      textAt(thing.object, 'spec', 'accessMode') === 'ReadOnly'
-      ? view.ofKind('velero.io', 'Backup')
-      : [];
-  });
-}
-
-/** Argo CD compares every three minutes (argo-cd docs: timeout.reconciliation). */
-const YOUNG_MS = 10 * 60_000;
-
-function isStale({ object }: Thing, { now }: ClusterView): boolean {
-  const at = textAt(object, 'status', 'reconciledAt');
-  return at !== undefined && now - Date.parse(at) > YOUNG_MS;
+function throughSync(application: Thing, view: ClusterView): readonly Thing[] {
+  const reached = [...dataInReach([application], view), ...dataElsewhere(application, view)];
+  if (!deploysApplications(application)) return reached;
+  const children = listAt(application.object, 'status', 'resources').filter((one) =>
+    APPLICATIONS.has(textAt(one, 'kind') ?? ''),
+  );
+  if (children.length === 0 || !isCompared(application)) return [...reached, ...deployedData(view)];
+  const orphans = orphansIn(view).filter(({ owner }) =>
+    children.some((one) => textAt(one, 'name') === owner || textAt(one, 'kind') === 'ApplicationSet'),
+  );
+  return [
+    ...reached,
+    ...dataInReach(
+      orphans.map(({ thing }) => thing),
+      view,
+    ),
+  ];
 }
 
 /** Those that it has made, where it writes them otherwise; and those of others that bear a name which it gives now. */
@@ -205,7 +146,7 @@ function throughSet(was: Thing | undefined, is: Thing, view: ClusterView): reado
   const others = takenOver(is, view).filter(({ object }) => !owned.has(object));
   const isSame = was !== undefined && isDeepStrictEqual(withoutGenerators(was), withoutGenerators(is));
   const written = isSame || was === undefined ? [] : view.ownedBy(is.object.metadata.uid);
-  return [...others, ...written].flatMap((one) => dataBelow(one, view));
+  return [...others, ...written].flatMap((one) => dataInReach([one], view));
 }
 
 function withoutGenerators(set: Thing): unknown {
@@ -218,7 +159,7 @@ function waitedFor({ object }: Thing, view: ClusterView): readonly Thing[] {
   return view
     .ofKind(ARGO, 'Application')
     .filter((one) => textAt(one.object, 'spec', 'project') === object.metadata.name && prunes(one))
-    .flatMap((one) => dataBelow(one, view));
+    .flatMap((one) => dataInReach([one], view));
 }
 
 /** An older definition drops fields that it does not know, such as one that protects from deletion. */
@@ -236,7 +177,7 @@ function isOfDeployerGroup(group: string): boolean {
 /** Everything that bears the mark of a deployer. */
 function deployedData(view: ClusterView): Thing[] {
   const applications = view.ofKind(ARGO, 'Application');
-  const listed = new Set(applications.flatMap((one) => dataBelow(one, view).map(({ object }) => object)));
+  const listed = new Set(dataInReach(applications, view).map(({ object }) => object));
   return view.all().filter((one) => {
     const labels = Object.keys(one.object.metadata.labels ?? {});
     const isMarked = trackedBy(one) !== undefined || applications.some((application) => marks(application, one, view));

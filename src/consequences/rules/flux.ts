@@ -5,10 +5,9 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
-import { dataBelow } from './argocd-reach.ts';
 import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
+import { dataInReach, doubtsAbout, namespaceOf } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
-import { keptByMembersIn, keptByPodsIn } from './kept-by-pods.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
 const HELM = 'helm.toolkit.fluxcd.io';
@@ -50,7 +49,7 @@ export const flux: ConsequenceRule = {
     if (isOther(was, is) || isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
     if (!goesOn) return [];
     // what has been committed meanwhile cannot be read here
-    return [...pruned(was, is, view).map((one) => ({ ...one, guess: true as const })), ...rolledOut(is, view)];
+    return pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
   },
 };
 
@@ -71,16 +70,11 @@ function afterMaking(made: Thing, view: ClusterView): Reaction[] {
  * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
-  const through = `${nameOf(deployer)} may delete it: ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
   const deployed = deployedBy(deployer, view);
-  const reached = new Set([
-    ...deployed.flatMap((one) => dataBelow(one, view)),
-    ...keptByMembersIn(placesOf(deployer, deployed), view),
-  ]);
-  const lost = [...reached].filter((one) => dataOf(one, view) === 'lost');
+  const places = placesOf(deployer).map((name) => namespaceOf(deployer.endpoint, name));
   const written = `${nameOf(deployer)} writes this volume again, with the policy from Git. Check that Git says Retain: with Delete, the disk is no longer kept`;
   return [
-    ...lost.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
+    ...doubtsAbout(dataInReach([...deployed, ...places], view), `${nameOf(deployer)} may delete it: ${why}`, view),
     ...deployed
       .filter((one) => isKeptByPolicy(one, view))
       .map((thing): Reaction => ({ thing, through: written, data: 'unknown', may: true })),
@@ -96,19 +90,12 @@ function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
 }
 
 /** Namespaces in which a deployer writes. */
-function placesOf({ object }: Thing, deployed: readonly Thing[]): string[] {
+function placesOf({ object }: Thing): string[] {
+  if (fieldOf(object, 'spec', 'kubeConfig') !== undefined) return [];
   return [
     textAt(object, 'spec', 'targetNamespace') ?? object.metadata.namespace,
     ...listAt(object, 'status', 'inventory', 'entries').map((one) => textAt(one, 'id')?.split('_')[0]),
-    ...deployed.map((one) => one.object.metadata.namespace),
   ].filter((one) => one !== undefined);
-}
-
-/** It replaces pods also where it prunes nothing. */
-function rolledOut(is: Thing, view: ClusterView): Reaction[] {
-  const places = placesOf(is, deployedBy(is, view));
-  const through = `only its pod still keeps it, and ${nameOf(is)} may replace that pod`;
-  return keptByPodsIn(places, view).map((thing) => ({ thing, through, guess: true }));
 }
 
 /** What a program does that did not run for a while. */

@@ -12,19 +12,3 @@ export function keptByPods(view: ClusterView): Thing[] {
     .flatMap((set) => claimsOutside(set, membersOf(set), view));
   return [...new Set([...leaving, ...surplus])];
 }
-
-/** Claims of these namespaces that go as soon as their pods end. */
-export function keptByPodsIn(namespaces: readonly string[], view: ClusterView): Thing[] {
-  return keptByPods(view).filter(({ object }) => namespaces.includes(object.metadata.namespace ?? ''));
-}
-
-/**
- * Claims of these namespaces that go when their StatefulSet gets fewer members. A deployer can cause that in every namespace in which it
- * writes, also for a set that it has not deployed: by an autoscaler of any kind, by a Job, or by a commit that takes the set over.
- */
-export function keptByMembersIn(namespaces: readonly string[], view: ClusterView): Thing[] {
-  return view
-    .ofKind('apps', 'StatefulSet')
-    .filter((set) => namespaces.includes(set.object.metadata.namespace ?? '') && deletesWhenScaled(set))
-    .flatMap((set) => claimsOutside(set, 0, view));
-}

@@ -1,0 +1,102 @@
+import { isCustom } from '../../inventory/custom-kinds.ts';
+import { listAt, textAt } from '../../inventory/fields.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { dataOf } from '../data.ts';
+import type { Reaction } from '../rule.ts';
+import { isData, isKind, keyOf, type Thing } from '../thing.ts';
+import { isRemote, managedBy } from './argocd-resources.ts';
+import { volumesOf } from './operators.ts';
+
+const ARGO = 'argoproj.io';
+
+/**
+ * All data that a deployer can delete when it writes these objects from a source that drctl has not read. That is what they deploy or own, at any
+ * depth, and every claim and snapshot in their namespaces. No mark spares a claim: a commit can replace it, take its StatefulSet over, or
+ * start a Job that deletes it.
+ */
+export function dataInReach(written: readonly Thing[], view: ClusterView): Thing[] {
+  const reached = allBelow(written, view);
+  const places = new Set(reached.flatMap((one) => placesOf(one)));
+  const near = [
+    ...view.ofKind('', 'PersistentVolumeClaim'),
+    ...view.ofKind('snapshot.storage.k8s.io', 'VolumeSnapshot'),
+  ];
+  const inPlaces = near.filter(({ endpoint, object }) => places.has(`${endpoint} ${object.metadata.namespace ?? ''}`));
+  return [...new Set([...reached.filter(isData), ...inPlaces])];
+}
+
+/** The same on other clusters, where only the status of an Application tells of it. What is Synced exists. */
+export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
+  return allBelow([top], view)
+    .filter((one) => isKind(one, ARGO, 'Application') && isRemote(one))
+    .flatMap((one) => managedBy(one, view).flatMap(({ thing, seen, isSynced }) => (!seen && isSynced ? [thing] : [])))
+    .filter(isData);
+}
+
+/**
+ * A doubt about each of these that would take its disk, snapshot or backup along. `why` is a sentence about the deployer.
+ * A person is asked about them, and no flag answers.
+ */
+export function doubtsAbout(data: readonly Thing[], why: string, view: ClusterView): Reaction[] {
+  // the volumes of another cluster cannot be looked at
+  return [...new Set(data)]
+    .filter((one) => view.find(one) === undefined || dataOf(one, view) === 'lost')
+    .map((thing) => ({ thing, through: `${why}. ${adviceOn(thing, view)}`, data: 'unknown', may: true }));
+}
+
+/** Stands for a namespace in which a deployer writes. */
+export function namespaceOf(endpoint: Thing['endpoint'], name: string): Thing {
+  return { endpoint, object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } } };
+}
+
+function adviceOn(data: Thing, view: ClusterView): string {
+  const { kind, metadata } = data.object;
+  if (view.find(data) === undefined) return 'It is on another cluster';
+  if (kind === 'Backup') return 'Velero deletes an expired backup once its storage is writable';
+  const state =
+    metadata.deletionTimestamp === undefined ? '' : 'It is Terminating, and goes when its pod is replaced. ';
+  const namespace = metadata.namespace ?? textAt(data.object, 'spec', 'claimRef', 'namespace');
+  const which = namespace === undefined ? 'its namespace' : `namespace ${namespace}`;
+  return `${state}To keep the disks, first run keep-volumes (pv/retain) for ${which}`;
+}
+
+function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
+  const found = new Map(tops.map((one) => [keyOf(one), one]));
+  // a Map also gives what is added while it is read
+  for (const one of found.values())
+    for (const next of takenAlong(one, view)) if (!found.has(keyOf(next))) found.set(keyOf(next), next);
+  return [...found.values()];
+}
+
+function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
+  const { apiVersion, kind, metadata } = one.object;
+  if (isKind(one, ARGO, 'Application')) return deployedBy(one, view);
+  // a sync can make it writable, and Velero then deletes the backups that have expired
+  if (isKind(one, 'velero.io', 'BackupStorageLocation'))
+    return textAt(one.object, 'spec', 'accessMode') === 'ReadOnly' ? view.ofKind('velero.io', 'Backup') : [];
+  return [...view.ownedBy(metadata.uid), ...(isCustom(apiVersion, kind) ? volumesOf(one, view) : [])];
+}
+
+/** What an Application has deployed and can be seen, and the namespaces in which it writes. */
+function deployedBy(application: Thing, view: ClusterView): Thing[] {
+  const { object, endpoint } = application;
+  const seen = managedBy(application, view).flatMap(({ thing, seen }) => (seen ? [thing] : []));
+  // a namespace of the same name on another cluster is not one of this cluster
+  if (isRemote(application) && endpoint === 'cluster' && seen.length === 0) return [];
+  const names = [
+    textAt(object, 'spec', 'destination', 'namespace'),
+    ...listAt(object, 'status', 'resources').map((one) => textAt(one, 'namespace')),
+  ].filter((one) => one !== undefined);
+  return [
+    ...seen,
+    ...[...new Set(names)].map((name) => namespaceOf(isRemote(application) ? 'cluster' : endpoint, name)),
+  ];
+}
+
+/** The namespace that an object is, or lives in. An Application or a set of them writes elsewhere than it lives. */
+function placesOf(one: Thing): string[] {
+  const { kind, metadata } = one.object;
+  if (isKind(one, ARGO, 'Application') || isKind(one, ARGO, 'ApplicationSet')) return [];
+  const name = kind === 'Namespace' ? metadata.name : metadata.namespace;
+  return name === undefined ? [] : [`${one.endpoint} ${name}`];
+}
