@@ -29,6 +29,19 @@ it('each kubectl names the cluster that was looked at, behind pipes too', async 
   expect(text).not.toMatch(/kubectl (?!--context prod )/);
 });
 
+it('the check of a deletion also shows the backup that has no copy of the disk', async () => {
+  const backup = make('velero.io/v1 Backup velero/nightly', {
+    spec: { includedNamespaces: ['shop'], snapshotVolumes: false },
+    status: { phase: 'Completed', startTimestamp: '2026-12-17T01:00:00Z' },
+  });
+  const objects = [make('v1 Namespace shop'), backup, ...claimed('data', 'Delete')];
+  const openWorld = () => Promise.resolve({ world: { ...world, ...stillWorld({ objects }), identity: world.identity }, close: () => Promise.resolve() }); // prettier-ignore
+  const { weaknesses } = await auditCluster(access, { auditor: audit, openWorld, targets: { list: () => [] } });
+  expect(weaknesses.find(({ id }) => id === 'deletion shop')?.check).toBe(
+    "kubectl --context prod get pv | grep ' shop/'; kubectl --context prod get backup.velero.io -n velero nightly -o yaml",
+  );
+});
+
 it('and the kubeconfig, if somebody gave one', async () => {
   const text = await printed({ isFileNamed: true });
   expect(text).not.toMatch(/kubectl (?!--kubeconfig \/home\/ops\/config --context prod )/);

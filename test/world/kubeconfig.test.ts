@@ -1,7 +1,9 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { Sandbox } from '../../src/sandbox/sandbox.ts';
 import { openWorld, systemClock } from '../../src/world/index.ts';
@@ -48,6 +50,22 @@ describe('credentials', () => {
     writeFileSync(tokenFile, `${token()}\n`);
     await using named = await open({ tokenFile });
     expect(await named.kube.get(system)).toMatchObject({ metadata: { name: 'kube-system' } });
+  });
+
+  test('a plain HTTP address, as `kubectl proxy` has it, is read, and gets no token', async () => {
+    const sent: (string | undefined)[] = [];
+    const proxy = createServer((request, response) => {
+      sent.push(request.headers.authorization);
+      const resources = [{ name: 'namespaces', kind: 'Namespace', namespaced: false, verbs: ['get'] }];
+      response.setHeader('content-type', 'application/json');
+      response.end(JSON.stringify(request.url === '/api/v1' ? { groupVersion: 'v1', resources } : { ...system, metadata: { name: system.name } })); // prettier-ignore
+    });
+    await new Promise<void>((listens) => proxy.listen(0, '127.0.0.1', listens));
+    onTestFinished(() => void proxy.close());
+    const server = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    await using plain = await open({ token: 'secret' }, { server });
+    expect(await plain.kube.get(system)).toMatchObject({ metadata: { name: 'kube-system' } });
+    expect(new Set(sent)).toEqual(new Set([undefined]));
   });
 
   function plugin(code: string): object {

@@ -1,3 +1,4 @@
+import { concerns } from '../../actions/velero/survey.ts';
 import { dataOf } from '../../consequences/data.ts';
 import type { Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';
@@ -8,6 +9,7 @@ import { writtenBackOf } from '../../inventory/deployed.ts';
 import { disksIn, keepsItsFolder, volumeOf } from '../disks.ts';
 import { guardIn } from '../guarded.ts';
 import { judged } from '../judged.ts';
+import { showOf } from '../mends.ts';
 import type { Seen } from '../seen.ts';
 import { inManifest } from './write-backs.ts';
 
@@ -52,7 +54,7 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
       severity: isCopied ? 'warning' : 'data',
       text: `Deleting namespace ${namespace} would destroy ${all === 1 ? 'its only disk' : `${lost.length} of its ${all} disks`}. ${text}${guardText(namespace, seen)}`,
       by,
-      check: `kubectl get pv | grep ' ${namespace}/'`,
+      check: `kubectl get pv | grep ' ${namespace}/'${isSafe ? '' : showBackup(namespace, seen)}`,
       fix: [
         `${volumesOf(namespace)} | xargs -I{} kubectl patch pv {} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
         `or, once the cluster is a target: drctl run keep-volumes --target NAME --param namespace=${namespace}`,
@@ -66,6 +68,12 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
       ],
     },
   ];
+}
+
+/** A second command, for the backup that the finding speaks of. */
+function showBackup(namespace: string, { backups }: Seen): string {
+  const newest = backups.find((one) => concerns(one, namespace));
+  return newest ? `; ${showOf({ endpoint: 'cluster', object: newest.object })}` : '';
 }
 
 function guardText(name: string, { view }: Seen): string {

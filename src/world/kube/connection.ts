@@ -85,7 +85,10 @@ export class KubeConnection {
   async #apply(): Promise<Authorized> {
     const { config, tokenFile, program } = await this.#load();
     const { RequestContext: Context, HttpMethod } = await import('@kubernetes/client-node');
-    const context = new Context(config.getCurrentCluster()?.server ?? '', HttpMethod.GET);
+    const { server = '', skipTLSVerify = false } = config.getCurrentCluster() ?? {};
+    const context = new Context(server, HttpMethod.GET);
+    // As kubectl: no credentials go over plain HTTP. Behind `kubectl proxy` none are needed.
+    if (server.startsWith('http:') && !skipTLSVerify) return { server, headers: {}, dispatcher: this.#keep(context) };
     try {
       if (program) await this.#logIn(config, program);
       await config.applySecurityAuthentication(context);
@@ -94,7 +97,6 @@ export class KubeConnection {
     } catch (error) {
       throw noCredentials(this.#access, error);
     }
-    const server = config.getCurrentCluster()?.server ?? '';
     return { server, headers: context.getHeaders(), dispatcher: this.#keep(context) };
   }
 
