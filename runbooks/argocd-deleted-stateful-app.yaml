@@ -30,8 +30,8 @@ parameters:
   veleroNamespace: { type: string, default: velero, description: Where Velero lives }
 phases:
   - id: protect-data
-    title: Stop writes, tasks and queries, take snapshots
-    part: Stop Argo CD, backups, writes, tasks and queries; take snapshots
+    title: Stop writes, tasks and queries; add missing snapshots
+    part: Stop Argo CD, backups, writes, tasks, queries; add missing snapshots
     needs: []
     objective: 10m
     steps:
@@ -64,7 +64,7 @@ phases:
         with: { namespace: '${{ params.namespace }}' }
   - id: people
     title: Tell people
-    part: Stop Argo CD, backups, writes, tasks and queries; take snapshots
+    part: Stop Argo CD, backups, writes, tasks, queries; add missing snapshots
     needs: []
     steps:
       - id: status-page
@@ -275,6 +275,13 @@ phases:
             Read one known record of ZooKeeper, one of etcd and one of Kafka, and compare them with what you know from before the
             outage. If one is wrong or missing, answer no: users stay out
           evidence: ['What you read, and when it was written']
+          help: |-
+            drctl has seen that the members agree. Only you can tell that they hold your data.
+            ZooKeeper: kubectl -n ${{ params.namespace }} exec zookeeper-0 -- zkCli.sh ls /brokers/topics
+            etcd: kubectl -n ${{ params.namespace }} exec etcd-0 -- etcdctl get --prefix --limit 1 /
+            Kafka: read ${{ params.recordsUrl }}
+            ZooKeeper came from its backup. What it got after that backup is missing, as the plan said.
+            In a sandbox no program runs, so there is nothing to read: type done.
       - id: writes
         title: Create Deployment writes, if it is missing
         uses: kube/apply

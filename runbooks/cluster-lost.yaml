@@ -141,6 +141,12 @@ phases:
             Read one known record of each StatefulSet in ${{ params.namespaces.join(", ") }}, and compare it with what you know from
             before the outage. If one is wrong or missing, answer no: nothing else starts
           evidence: ['What you read, and when it was written']
+          help: |-
+            drctl has seen that the pods are ready. Only you can tell that they hold your data.
+            List the pods: kubectl -n NAMESPACE get pods
+            Open the client of the database in one: kubectl -n NAMESPACE exec -it POD -- CLIENT
+            Choose a record that was written shortly before the incident start.
+            In a sandbox no program runs, so there is nothing to read: type done.
   - id: service
     title: Let users in
     steps:

@@ -20,7 +20,7 @@ parameters:
   healthUrl: { type: string, default: '', description: 'An address that answers 200 once the application serves' }
 phases:
   - id: protect
-    title: Keep all volumes, and take snapshots
+    title: Keep all volumes, and add missing snapshots
     needs: []
     objective: 5m
     steps:
@@ -133,6 +133,12 @@ phases:
             Read one known record of each StatefulSet in namespace ${{ params.namespace }}, and compare it with what you know from
             before the outage. If one is wrong or missing, answer no: nothing else starts
           evidence: ['What you read, and when it was written']
+          help: |-
+            drctl has seen that the pods are ready. Only you can tell that they hold your data.
+            List the pods: kubectl -n ${{ params.namespace }} get pods
+            Open the client of the database in one: kubectl -n ${{ params.namespace }} exec -it POD -- CLIENT
+            Choose a record that was written shortly before the incident start.
+            In a sandbox no program runs, so there is nothing to read: type done.
   - id: service
     title: Let users in
     steps:

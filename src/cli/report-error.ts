@@ -86,8 +86,14 @@ function usageErrorOf(error: unknown): DrctlError | undefined {
   const said = whole.replace(/ Note: --\S+.* allows? multiple values\..*$/, '');
   const meant = flagsMeantBy(error);
   return new DrctlError('BadUsage', 'user', `${said || 'these words are no command'}${meant}`, {
-    nextSteps: [`drctl ${commandOf(process.argv.slice(2))}--help`],
+    nextSteps: [...quoteAdvice(said), `drctl ${commandOf(process.argv.slice(2))}--help`],
   });
+}
+
+/** A reason of several words arrives as arguments of their own. */
+function quoteAdvice(said: string): string[] {
+  const isSplit = said.startsWith('Unexpected argument') && process.argv.includes('--because');
+  return isSplit ? ['Put a reason of several words in quotes: --because "started by mistake"'] : [];
 }
 
 /** For flags that the command does not have. oclif's error holds them, and those that it has. */

@@ -60,7 +60,7 @@ export async function drillCommand(name: string, flags: DrillFlags): Promise<voi
     say(`What happened: ${scenario.metadata.title}.`);
     const result = await recover(scenario, broken, directory, drain, flags);
     if (result.outcome === 'declined' || result.state.outcome === 'paused')
-      return await stopped(name, result, flags, say);
+      return await stopped(name, result, await compareNow(scenario, broken, directory), flags, say);
     const compared = await compareNow(scenario, broken, directory);
     await finish(result, compared, performance.now() - began, flags, say);
   } finally {
@@ -115,13 +115,23 @@ async function recover(
 }
 
 /** Its sandbox is deleted, so nobody can continue the run. It is ended here, so that it does not keep other runs away. */
-async function stopped(name: string, result: RunResult, flags: DrillFlags, say: (text: string) => void): Promise<void> {
+async function stopped(
+  name: string,
+  result: RunResult,
+  compared: Comparison,
+  flags: DrillFlags,
+  say: (text: string) => void,
+): Promise<void> {
   process.exitCode = exitCode(result.exit);
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
   if (result.state.outcome === 'paused')
     await abortRun(result.run, { word: 'abort', because: 'the drill was stopped' }, tools);
   if (flags.json) process.stdout.write(`${JSON.stringify(runJson(result), null, 2)}\n`);
   say(`DRILL STOPPED  ${result.because}.`);
+  const { stepsText } = await import('./render/status.ts');
+  say(
+    `${stepsText(result.state)}. The application is ${compared.same ? '' : 'NOT yet '}as it was before the incident.`,
+  );
   say('A drill cannot be continued. To begin again:');
   say(`drctl drill ${name}`);
 }

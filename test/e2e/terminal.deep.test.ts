@@ -102,6 +102,38 @@ describe.runIf(hasScript)('on a terminal', () => {
     expect(claims).toHaveLength(7);
   });
 
+  test(
+    '? at the data check says how to read a record; no at the last to-do of a drill says how far it came',
+    { timeout: 90_000 },
+    async () => {
+      const terminal = new Terminal(['drill', 'namespace-deleted']);
+      for (;;) {
+        const shown = await terminal.sees(/(?:QUESTION|TO-DO) [\s\S]*?(?:sandbox for yes|yes or no|done or no), /);
+        if (shown.includes('Read what is left to do')) break;
+        if (shown.includes('Read one known record')) {
+          terminal.type('?\r');
+          await terminal.sees(/kubectl --context \S+ -n shop get pods[\s\S]*Enter to go back/);
+          terminal.type('\r');
+          await terminal.sees(/done or no, /);
+        }
+        terminal.type(shown.endsWith('for yes, ') ? 'sandbox\r' : shown.endsWith('yes or no, ') ? 'yes\r' : 'done\r');
+        if (!shown.endsWith('done or no, ')) continue;
+        await terminal.sees(/Enter for nothing/);
+        terminal.type('\r');
+      }
+      terminal.type('no\r');
+      const { code, stdout } = await terminal.ended;
+      expect(code).toBe(3);
+      expect(stdout).toMatch(/\d+ of \d+ steps done\. The application is as it was before the incident\./);
+    },
+  );
+
+  test('a reason without quotes is bad usage that says what is wrong', async () => {
+    const { code, stderr } = await place.run(['abort', 'abcd', '--because', 'started', 'by', 'mistake']);
+    expect(code).toBe(2);
+    expect(stderr).toContain('in quotes: --because "started by mistake"');
+  });
+
   test('the question on a terminal is answered from another one: no', async () => {
     const terminal = new Terminal(PLAIN);
     await terminal.sees(/yes or no, \? for details:/);

@@ -59,6 +59,7 @@ describe('undo', () => {
     expect(await bench.resume({ script })).toMatchObject({ exit: 'exceptions' });
     expect(bench.host.questions).toEqual(['a:hold', 'm:confirm']);
     expect(bench.host.asked[0]?.text).toContain('then undone by drctl undo');
+    expect(bench.host.notices.map(({ code }) => code)).not.toContain('hold.broken');
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
   });
 
@@ -73,7 +74,7 @@ describe('undo', () => {
     await bench.resume({ script });
     let asked = '';
     const ended = await undo(bench, 'a', { script: ({ text }) => ((asked = text), 'yes') });
-    expect(asked).toMatch(/^Undo 1 change .* The run needs it until /);
+    expect(asked).toMatch(/^Undo 1 change .* The run relies on this step until it gets to /);
     expect(ended).toMatchObject({ exit: 'done' });
   });
 

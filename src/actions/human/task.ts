@@ -9,6 +9,7 @@ const input = z.strictObject({
     .array(z.string().min(1))
     .default([])
     .describe('What they are to look at or note down before they say it is done'),
+  help: z.string().min(1).optional().describe('How to do it, a hint on each line: shown when they type ?'),
 });
 
 /** Done when a person has said so: the journal has the answer, and nothing else shows it. */
@@ -19,12 +20,18 @@ export const humanTask = defineAction<ReadWorld, z.infer<typeof input>, null>({
   input,
   touches: () => [{ endpoint: 'person', verbs: [], kinds: ['Task'], worst: 'safe', atMost: 1 }],
   observe: () => Promise.resolve(null),
-  plan: ({ instruction, evidence }, _seen, { address }) => ({
+  plan: ({ instruction, evidence, help }, _seen, { address }) => ({
     effect: 'changes',
     items: [
       {
         key: 'task',
-        changes: [askPerson({ name: address, instruction: withEvidence(instruction, evidence) })],
+        changes: [
+          askPerson({
+            name: address,
+            instruction: withEvidence(instruction, evidence),
+            ...(help !== undefined && { because: help }),
+          }),
+        ],
         ready: 1,
         because: instruction,
       },

@@ -184,7 +184,7 @@ export function oldAndNew(matches: readonly Pick<Match, 'claim' | 'own' | 'newer
     ...(hasNewer ? [idOf(newer)] : []),
   ]);
   const columns = ['claim', 'size', 'OLD volume', ...(hasNewer ? ['NEW volume'] : [])];
-  const title = 'OLD: from before the incident start';
+  const title = 'OLD: from before the incident';
   const since = '. NEW: made since; its data is kept, not used';
   return rows.length === 0 ? [] : [{ title: `${title}${hasNewer ? since : ''}`, columns, rows }];
 }

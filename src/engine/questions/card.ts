@@ -1,7 +1,8 @@
 import { shortRun } from '../../model/short-run.ts';
 import { deedsOf } from '../../changes/deeds.ts';
 import { hasWayBack } from '../../changes/index.ts';
-import { isTask, RISKS, worstRisk, type Change } from '../../model/change.ts';
+import { isTask, RISKS, worstRisk, type Change, type Item } from '../../model/change.ts';
+import { inContext } from '../../model/in-context.ts';
 import { drctlCommand } from '../../model/quote.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
@@ -45,9 +46,7 @@ export function cardOf(step: PlannedStep, { target, impactAt, recorder }: Surrou
     ...(!byHand && changes.length > 0 && step.because !== '' && { found: step.because }),
     ...(step.mind !== undefined && { mind: step.mind }),
     does: doesOf(changes),
-    details: (byHand ? [] : step.items)
-      .slice(0, 12)
-      .map((item) => item.because || `${item.key}: ${item.changes.map((change) => labelOf(change.object)).join(', ')}`),
+    details: byHand ? helpOf(step, target) : step.items.slice(0, 12).map(detailOf),
     evidence: step.evidence ?? [],
     reversible: byHand
       ? 'By hand: drctl did not do it'
@@ -58,6 +57,16 @@ export function cardOf(step: PlannedStep, { target, impactAt, recorder }: Surrou
     ...(gate?.decideBy !== undefined &&
       impactAt !== undefined && { decideBy: new Date(Date.parse(impactAt) + gate.decideBy).toISOString() }),
   };
+}
+
+function detailOf({ because, key, changes }: Item): string {
+  return because || `${key}: ${changes.map((change) => labelOf(change.object)).join(', ')}`;
+}
+
+/** The hints of a to-do. Each kubectl in them names the cluster of the run. */
+function helpOf(step: PlannedStep, { cluster }: Target): string[] {
+  const lines = changesOf(step).flatMap(({ because }) => because?.split('\n') ?? []);
+  return lines.filter((line) => line !== '').map((line) => inContext(line, { context: cluster.context }));
 }
 
 /** What a yes does, the worst first: what controllers do because of it, then what drctl does. */

@@ -55,16 +55,18 @@ async function keepOne(instance: Instance, context: RunContext, broken: () => vo
 /** True: it was established again, and is looked at once more. */
 async function askWhatNow(planned: PlannedStep, instance: Instance, context: RunContext): Promise<boolean> {
   const { id, step } = instance;
-  context.host.tell({
-    code: 'hold.broken',
-    level: 'error',
-    step: id,
-    data: { because: planned.because, changes: changesOf(planned).length },
-  });
-  const since =
-    context.recorder.state.steps[id]?.regressed === UNDONE
-      ? 'then undone by drctl undo'
-      : `has been changed since${planned.because === '' ? '' : ` (${planned.because})`}`;
+  // what a person has undone with drctl is no alarm
+  const isUndone = context.recorder.state.steps[id]?.regressed === UNDONE;
+  if (!isUndone)
+    context.host.tell({
+      code: 'hold.broken',
+      level: 'error',
+      step: id,
+      data: { because: planned.because, changes: changesOf(planned).length },
+    });
+  const since = isUndone
+    ? 'then undone by drctl undo'
+    : `has been changed since${planned.because === '' ? '' : ` (${planned.because})`}`;
   const answer = await context.asker.ask({
     kind: 'hold',
     planned,
@@ -76,7 +78,7 @@ async function askWhatNow(planned: PlannedStep, instance: Instance, context: Run
       { value: 'pause', label: 'Pause the run' },
     ],
     approves: alone(planned),
-    urgent: true,
+    urgent: !isUndone,
   });
   if (answer?.value === 'again') {
     await reestablish(instance, context);

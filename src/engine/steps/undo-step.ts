@@ -219,7 +219,7 @@ function stillNeededText(step: string, { runbook, recorder, planning }: RunConte
   if (!own || !end || recorder.state.steps[end.id] !== undefined) return '';
   const { establishes = '' } = actionOf(planning.catalogue, own.uses);
   const then = DEPLOYERS.has(establishes) ? ' What syncs again can start all that the run has stopped.' : '';
-  return ` The run needs it until "${end.title}".${then}`;
+  return ` The run relies on this step until it gets to "${end.title}".${then}`;
 }
 
 const DEPLOYERS: ReadonlySet<string> = new Set(['freeze', 'suspension']);
