@@ -26,6 +26,9 @@ const VERSION = /^(?:.*\/)?(?:[\w-]+-)?v?\d+\.\d+[^/]*(?=\/)/;
 /** Only at the end of the name: `patch-manager.yaml` is the manifest of a program. */
 const PATCH = /(?:^|[/._-])patch\.(?:ya?ml|json)$/;
 
+/** Up to the folder of one cluster. */
+const CLUSTER = /^(?:.*\/)?clusters\/[^/]+(?=\/)/;
+
 const BASE = /(?:^|\/)bases?\//;
 
 export type WhyApart = (collision: Collision) => string | undefined;
@@ -133,17 +136,22 @@ function whyOwners(
 }
 
 /**
- * Each manifest begins at an Application of its own that somebody applies by hand. These have one name, deploy to the cluster of their Argo CD, and
- * are in folders named for different clusters or environments. A cluster gets one of them.
+ * Each manifest begins at an Application of its own that somebody applies by hand. These deploy to the cluster of their Argo CD, and
+ * are in the folders of different clusters. Where they have one name, different environments are enough. A cluster gets one of them.
  */
 function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
   const [first, second] = firsts;
   if (!first || !second || new Set(firsts).size < firsts.length) return undefined;
-  const isLikeFirst = (one: Manifest): boolean =>
-    one.kind === 'Application' && one.name === first.name && !isManaged(one.owner) && !isElsewhere(one);
-  if (!firsts.every(isLikeFirst)) return undefined;
+  if (!firsts.every((one) => one.kind === 'Application' && !isManaged(one.owner) && !isElsewhere(one)))
+    return undefined;
   const isOwn = (sides: readonly (string | undefined)[]): boolean =>
     !sides.includes(undefined) && new Set(sides).size === firsts.length;
+  if (firsts.some(({ name }) => name !== first.name)) {
+    const clusters = firsts.map(({ file }) => CLUSTER.exec(file)?.[0]);
+    return isOwn(clusters)
+      ? `They begin at Applications in ${clusters.join(' and ')}, which nobody here deploys. Each cluster may have its own Argo CD`
+      : undefined;
+  }
   const targets = firsts.flatMap((one) => targetOf(one) ?? []);
   const isOnePlace = new Set(targets.map(({ destination }) => destination.namespace)).size === 1;
   const isParted = isOwn(firsts.map((one) => memberIn(folderOf(one))));

@@ -77,6 +77,9 @@ function repairedAt(text: string, { reason, mark }: YAMLException): string | und
   const line = lines[at] ?? '';
   // between brackets and between quotes, Go takes any indentation: it means nothing there
   if (reason === 'deficient indentation') return lines.with(at, `${' '.repeat(80)}${line}`).join('\n');
+  // Go takes the sign of a block on a line of its own, as far left as its key
+  if (BLOCK_ALONE.test(line) && lines[at - 1]?.trimEnd().endsWith(':') === true)
+    return lines.with(at, ` ${line}`).join('\n');
   // in Go the name of an alias ends before a colon. Where it is a key, the error may be found at what follows
   const before = lines.findLastIndex((one, index) => index < at && !/^\s*(?:#|$)/.test(one));
   const found = [at, before].find((index) => ALIAS_AS_KEY.test(lines[index] ?? ''));
@@ -85,6 +88,7 @@ function repairedAt(text: string, { reason, mark }: YAMLException): string | und
     : lines.with(found, (lines[found] ?? '').replace(ALIAS_AS_KEY, '$1 :')).join('\n');
 }
 
+const BLOCK_ALONE = /^ *[|>][+-]?\s*$/;
 const ALIAS_AS_KEY = /((?:^|[\s{,])\*[\w-]+):(?=\s|$)/;
 
 function parseChunk(chunk: Chunk): ParsedDocument[] {

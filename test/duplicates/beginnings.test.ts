@@ -32,3 +32,17 @@ it('says that it takes two folders for one cluster, where each has its own first
     { certainty: 'duplicate', because: [expect.stringContaining('--root DIR for each')] },
   ]);
 });
+
+it.each([
+  ['clusters/eu', 'clusters/us', 'possible'],
+  ['clusters/eu/a', 'clusters/eu/b', 'duplicate'],
+  ['teams/a', 'teams/b', 'duplicate'],
+])('an Application that two first Applications deploy, in %s and in %s, is: %s', async (one, other, certainty) => {
+  const files = Object.fromEntries(
+    [one, other].flatMap((folder, at) => [
+      [`${folder}/root.yaml`, application(`root-${at}`, `apps-${at}`)],
+      [`apps-${at}/shop.yaml`, application('shop', `shop/v${at}`)],
+    ]),
+  );
+  expect((await reportOf(files)).duplicates).toMatchObject([{ name: 'shop', certainty }]);
+});

@@ -58,6 +58,12 @@ describe('documents of a text', () => {
     expect(JSON.stringify(readText(text).objects[0]?.value)).toContain('"web":');
   });
 
+  it('the sign of a block may stand on the next line, as far left as its key', () => {
+    const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: x\ndata:\n  a.conf:\n  |\n    one\n  b: c\n';
+    expect(readText(text).unreadable).toEqual([]);
+    expect(readText(text).objects[0]?.value).toMatchObject({ data: { 'a.conf': 'one\n', b: 'c' } });
+  });
+
   it('a closing bracket may stand no deeper than its key', () => {
     const { objects, unreadable } = readText(
       `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  a: [\n    x,\n  ]\n  b: {\n    c: [\n      y\n    ]\n  }\n---\n${api}`,
