@@ -17,7 +17,7 @@ export interface Accident {
   /** A command that shows who does it. */
   readonly check: string;
   readonly deletes: readonly Deleted[];
-  /** A program deploys it: a commit is enough. */
+  /** A program deploys it: a commit or a sync is enough. */
   readonly isByGit: boolean;
 }
 
@@ -55,6 +55,7 @@ const WAYS: readonly Way[] = [
     kind: 'Application',
     how: 'does not find them in Git, and deletes them at the next sync with prune',
     event: prunedByHand,
+    isByGit: true,
   },
   { group: 'argoproj.io', kind: 'Application', how: ALONG, event: DELETED, isByGit: true },
   { group: 'argoproj.io', kind: 'ApplicationSet', how: ALONG, event: DELETED, isByGit: true },

@@ -59,7 +59,22 @@ export function isOnItsDisk(driver: string | undefined, type: string | undefined
   return LOCAL_SNAPSHOTS.test(driver ?? '') || (driver === 'driver.longhorn.io' && type === 'snap');
 }
 
-/** The same of the snapshots that Velero takes of this claim: by the class with its label, else by the only one (velero docs: csi). */
+/** Their snapshots outlive the disk, or they refuse to delete a disk that has one. */
+const LASTING_SNAPSHOTS = new Set([
+  ...['ebs.csi.aws.com', 'ebs.csi.eks.amazonaws.com', 'disk.csi.azure.com', 'pd.csi.storage.gke.io'],
+  ...['filestore.csi.storage.gke.io', 'dobs.csi.digitalocean.com', 'diskplugin.csi.alibabacloud.com'],
+  ...['blockvolume.csi.oraclecloud.com', 'cinder.csi.openstack.org', 'csi.vsphere.vmware.com'],
+  ...['csi.trident.netapp.io', 'driver.longhorn.io', 'nfs.csi.k8s.io'],
+]);
+
+/** A sentence, where drctl does not know that a snapshot of this driver outlives its disk. Rook puts its namespace before the name of Ceph's drivers. */
+export function doubtOfDriver(driver: string | undefined): string | undefined {
+  return driver === undefined || LASTING_SNAPSHOTS.has(driver) || /(?:^|\.)(?:rbd|cephfs)\.csi\.ceph\.com$/.test(driver)
+    ? undefined
+    : `It is a snapshot by ${driver}. drctl does not know whether that driver keeps a snapshot when its disk is deleted.`;
+}
+
+/** `isOnItsDisk` for the snapshots that Velero takes of this claim: by the class with its label, else by the only one (velero docs: csi). */
 export function hasSnapshotsOnItsDisk(claim: Thing, view: ClusterView): boolean {
   const driver = textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver');
   const classes = view

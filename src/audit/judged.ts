@@ -1,12 +1,12 @@
 import { backupFactsOf, concerns } from '../actions/velero/survey.ts';
 import { dataOf } from '../consequences/data.ts';
 import type { Thing } from '../consequences/thing.ts';
-import { fieldOf } from '../inventory/fields.ts';
+import { fieldOf, textAt } from '../inventory/fields.ts';
 import { isJsonObject } from '../model/json.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { counted } from '../model/counted.ts';
 import { formatDuration } from '../model/duration.ts';
-import { canBeCopied, disksIn, keyOfClaim, madeAt } from './disks.ts';
+import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, volumeOf } from './disks.ts';
 import { isLeftOut } from './left-out.ts';
 import { type Copy, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
@@ -58,18 +58,22 @@ function whyBlind(claim: Thing, { hidden, backups }: Seen): string | undefined {
 }
 
 function doubtOf(
-  { name, object, named, url, phase }: DatedBackup,
+  { name, object, named, empty, url, phase }: DatedBackup,
   claim: Thing,
   { snapshots, view }: Seen,
 ): string | undefined {
   const key = keyOfClaim(claim);
+  if (empty.has(key))
+    return `Backup ${name} found claim ${claim.object.metadata.name} empty, and stored nothing of it. Look whether it is empty.`;
   // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)
   if (fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has a volume policy, which may leave disks out: see velero backup describe --details.`;
   // the count also has snapshots of claims that were deleted since
   if (phase === 'PartiallyFailed' && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has failed in part, and does not say which disks it has: see velero backup describe --details.`;
-  return doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
+  const isSnapshot = !named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true;
+  const driver = isSnapshot ? textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver') : undefined;
+  return doubtOfDriver(driver) ?? doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
 }
 
 function copyOf(claim: Thing, seen: Seen): Copy | undefined {
@@ -80,9 +84,10 @@ function copyOf(claim: Thing, seen: Seen): Copy | undefined {
     ...(backup ? [{ by: `Backup ${backup.name}`, at: backup.at, doubt: doubtOf(backup, claim, seen) }] : []),
     ...marksOf(claim, view)
       .flatMap((mark) => copies.get(mark) ?? [])
-      .filter(({ home }) => home !== claim.object.metadata.namespace),
+      .filter(({ homes = [] }) => !homes.includes(claim.object.metadata.namespace)),
   ];
-  return all.filter(({ at, isOfDisk = false }) => isOfDisk || at >= made).toSorted((a, b) => b.at - a.at)[0];
+  const own = all.filter(({ at, isOfDisk = false }) => isOfDisk || at >= made).toSorted((a, b) => b.at - a.at);
+  return own.find(({ at, doubt }) => doubt === undefined && view.now - at < RECENT) ?? own[0];
 }
 
 /** The clocks of a cluster and of its cloud may differ by this much. */

@@ -2,7 +2,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import type { KubeObject } from '../ports/read-world.ts';
-import { isOnItsDisk, keyOfClaim, volumeOf } from './disks.ts';
+import { doubtOfDriver, isOnItsDisk, keyOfClaim, volumeOf } from './disks.ts';
 import { doubtOfStorage, homeOf } from './served.ts';
 
 /** A copy of one disk that its namespace does not take along. */
@@ -15,9 +15,12 @@ export interface Copy {
   readonly isOfDisk?: boolean;
   /** Why it may not have this disk, or may not outlive it; a sentence. */
   readonly doubt?: string | undefined;
-  /** The namespace in which its storage runs: it goes with that. */
-  readonly home?: string | undefined;
+  /** Namespaces with which it goes: its storage runs there, or an object there deletes it. */
+  readonly homes?: readonly (string | undefined)[];
 }
+
+/** By the name of a copy: the namespace of an object that takes it along when it is deleted. */
+type Holders = ReadonlyMap<string | undefined, string | undefined>;
 
 /** A kind whose objects are copies, and say of what. */
 interface CopyKind {
@@ -28,6 +31,7 @@ interface CopyKind {
   readonly doubt?: (copy: KubeObject, view: ClusterView) => string | undefined;
   /** Of its storage, where a claim of any namespace may be copied there. */
   readonly url?: (copy: KubeObject) => string | undefined;
+  readonly holders?: (view: ClusterView) => Holders;
   /** One of the marks by which a claim is known: see `marksOf`. */
   readonly of: (copy: KubeObject) => string | undefined;
 }
@@ -47,6 +51,7 @@ const KINDS: readonly CopyKind[] = [
       !isOnItsDisk(textAt(content, 'spec', 'driver'), textAt(content, 'status', 'snapshotHandle')?.split('://')[0])
         ? takenAt(content, view)
         : undefined,
+    doubt: (content) => doubtOfDriver(textAt(content, 'spec', 'driver')),
     of: (content) => `disk ${textAt(content, 'spec', 'source', 'volumeHandle')}`,
   },
   {
@@ -83,6 +88,7 @@ const KINDS: readonly CopyKind[] = [
     at: (backup) =>
       textAt(backup, 'status', 'state') === 'Completed' ? timeAt(backup, 'status', 'snapshotCreatedAt') : undefined,
     url: shareOf,
+    holders: snapshotsOver,
     of: (backup) => `disk ${textAt(backup, 'status', 'volumeName')}`,
   },
 ];
@@ -93,26 +99,44 @@ export function shareOf(backup: KubeObject): string | undefined {
   return /^(?:nfs|cifs):/.test(url) ? url : undefined;
 }
 
+/** Longhorn deletes a backup with the VolumeSnapshot that asked for it (longhorn#5802). Its handle is `bak://VOLUME/BACKUP`, formerly `bs://`. */
+function snapshotsOver(view: ClusterView): Holders {
+  return new Map(
+    view
+      .ofKind(SNAPSHOTS, 'VolumeSnapshotContent')
+      .filter(({ object }) => textAt(object, 'spec', 'deletionPolicy') !== 'Retain')
+      .map(({ object }) => [
+        textAt(object, 'status', 'snapshotHandle')?.split('/').at(-1),
+        textAt(object, 'spec', 'volumeSnapshotRef', 'namespace'),
+      ]),
+  );
+}
+
 /** By the mark of what they are of. */
 export function namedCopiesIn(view: ClusterView): ReadonlyMap<string, readonly Copy[]> {
-  const copies = KINDS.flatMap(({ group, kind, at, of, doubt, url }) =>
-    view.ofKind(group, kind).flatMap(({ object }) => {
-      const [mark, time] = [of(object), at(object, view)];
-      return mark === undefined || time === undefined
-        ? []
-        : [
-            {
-              mark,
-              by: `${kind} ${object.metadata.name}`,
-              at: time,
-              isOfDisk: mark.startsWith('disk '),
-              doubt: doubt?.(object, view),
-              home: homeOf(url?.(object), view)?.namespace,
-            },
-          ];
-    }),
-  );
+  const copies = KINDS.flatMap((kind) => copiesOf(kind, view));
   return Map.groupBy(copies, ({ mark }) => mark);
+}
+
+function copiesOf(
+  { group, kind, at, of, doubt, url, holders }: CopyKind,
+  view: ClusterView,
+): (Copy & { mark: string })[] {
+  const held = holders?.(view);
+  return view.ofKind(group, kind).flatMap(({ object }) => {
+    const [mark, time] = [of(object), at(object, view)];
+    if (mark === undefined || time === undefined) return [];
+    const { name } = object.metadata;
+    const homes = [homeOf(url?.(object), view)?.namespace, held?.get(name)];
+    return {
+      mark,
+      by: `${kind} ${name}`,
+      at: time,
+      isOfDisk: mark.startsWith('disk '),
+      doubt: doubt?.(object, view),
+      homes,
+    };
+  });
 }
 
 /** The claim itself, its disk as its driver calls it, and the database that it belongs to. */

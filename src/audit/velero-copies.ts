@@ -25,6 +25,8 @@ export interface DatedBackup extends BackupFacts {
   readonly named: ReadonlySet<string>;
   /** Claims whose files it began to copy, without success. No snapshot that it counts is of them. */
   readonly broken: ReadonlySet<string>;
+  /** Claims of `named` in which it found no file. It also says so where it looked in the wrong place (velero#4700). */
+  readonly empty: ReadonlySet<string>;
   /** Copies that do not say it. */
   readonly unnamed: number;
   /** Disks of which these can be. */
@@ -71,6 +73,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
           ...copies,
           at,
           broken: new Set(failing.flatMap((part) => claimIn(part) ?? [])),
+          empty: new Set(own.filter(foundNothing).flatMap((part) => claimIn(part) ?? [])),
           countable,
           failed: failedIn(one),
           object: one.object,
@@ -100,6 +103,10 @@ function foreignIn(view: ClusterView, areSchedulesKnown: boolean): (backup: Back
 
 function isCompleted({ object }: Thing): boolean {
   return textAt(object, 'status', 'phase') === 'Completed';
+}
+
+function foundNothing({ object }: Thing): boolean {
+  return /volume was empty/i.test(textAt(object, 'status', 'message') ?? '');
 }
 
 /** What moved a snapshot away is counted by the backup too; what copied files is not. */

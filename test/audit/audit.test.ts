@@ -174,7 +174,7 @@ describe('the minute before an outage', () => {
     expect(weaknesses).toMatchObject([
       {
         id: 'cascade shop',
-        text: expect.stringContaining('One commit can delete 1 claim of shop'),
+        text: expect.stringContaining('One commit or sync can delete 1 claim of shop'),
         by: [
           'Application argocd/root prunes what has left Git',
           'Application argocd/shop takes them along when it is deleted',

@@ -47,7 +47,7 @@ function weaknessOf(
     id: `cascade ${namespace}`,
     namespace,
     severity: 'warning',
-    text: `One commit can delete ${what} of ${namespace}. ${disks} What runs on them stops until somebody brings it back.`,
+    text: `One commit or sync can delete ${what} of ${namespace}. ${disks} What runs on them stops until somebody brings it back.`,
     by,
     check,
     fix: [

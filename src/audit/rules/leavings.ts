@@ -112,7 +112,8 @@ function volumeWeakness(volume: Thing, seen: Seen): Weakness {
     check: `kubectl get pv ${name} -o yaml`,
     fix: [
       ...(isLost ? [`kubectl patch pv ${name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`] : []),
-      `nothing ends a deletion that has begun. Keep its manifest: kubectl get pv ${name} -o yaml has the id of the disk`,
+      'nothing ends a deletion that has begun. Keep its manifest, which has the id of the disk:',
+      `kubectl get pv ${name} -o yaml > ${name}.yaml`,
     ],
   };
 }

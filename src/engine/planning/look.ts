@@ -160,18 +160,17 @@ function waiting(waitsFor: readonly string[]): { effect: 'unknown'; waitsFor: re
 export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
   const { step, id } = look.instance;
   const { found } = look;
+  const placed = (text: string): string =>
+    text.replace(/: (?:kubectl|aws) .*$/, (command) => asTyped(command, step, id, out));
   const base = {
     id,
     phase: step.phase,
     title: step.title,
     uses: step.uses,
     effect: found.effect,
-    because: 'because' in found && found.because !== undefined ? found.because : '',
+    because: 'because' in found && found.because !== undefined ? placed(found.because) : '',
     items: found.effect === 'changes' ? found.items : [],
-    ...('mind' in found &&
-      found.mind !== undefined && {
-        mind: found.mind.replace(/: (?:kubectl|aws) .*$/, (command) => asTyped(command, step, id, out)),
-      }),
+    ...('mind' in found && found.mind !== undefined && { mind: placed(found.mind) }),
     ...('lost' in found && found.lost !== undefined && { lost: found.lost }),
     ...('wrong' in found && found.wrong !== undefined && { wrong: found.wrong }),
     ...(step.gate && { gate: gateNameOf(step.gate) }),

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import { audit } from '../../src/audit/index.ts';
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import { application, listed } from '../consequences/application.ts';
+import { claimed, make } from '../consequences/objects.ts';
+import { stillWorld } from '../inventory/still-world.ts';
+import { backup, csi, disk, location, NOW, places, TODAY } from './backed-up.ts';
+
+describe('a copy needs a sign that it outlives the namespace', () => {
+  const found = async (...objects: KubeObject[]): Promise<string[]> => {
+    const { weaknesses } = await audit(stillWorld({ objects: [...places, location, ...objects], now: NOW }));
+    return weaknesses.map(({ severity, text }) => `${severity}: ${text}`);
+  };
+  const content = (driver: string, deletionPolicy: string, snapshotHandle: string, namespace = 'shop') =>
+    make('snapshot.storage.k8s.io/v1 VolumeSnapshotContent c', {
+      spec: {
+        driver,
+        deletionPolicy,
+        source: { volumeHandle: 'pv-shop-a' },
+        volumeSnapshotRef: { namespace, name: 's' },
+      },
+      status: { readyToUse: true, snapshotHandle, creationTime: Date.parse(TODAY) * 1e6 },
+    });
+
+  it('a backup by Longhorn goes with the VolumeSnapshot that asked for it', async () => {
+    const driver = 'driver.longhorn.io';
+    const status = { state: 'Completed', snapshotCreatedAt: TODAY, volumeName: 'pv-shop-a' };
+    const world = [...disk('shop/a', driver), make('longhorn.io/v1beta2 Backup longhorn-system/backup-1', { status })];
+    for (const handle of ['bak://pv-shop-a/backup-1', 'bs://pv-shop-a/backup-1'])
+      expect(await found(...world, content(driver, 'Delete', handle))).toEqual([expect.stringMatching(/^data: /)]);
+    expect(await found(...world)).toEqual([]);
+    expect(await found(...world, content(driver, 'Delete', 'bak://pv-shop-a/backup-11'))).toEqual([]);
+    expect(await found(...world, content(driver, 'Delete', 'bak://pv-shop-a/backup-1', 'wiki'))).toEqual([]);
+  });
+
+  it('a snapshot of an unknown driver is a warning, alone or by Velero, unless another copy is sure', async () => {
+    const driver = 'san.example.com';
+    const doubt = [expect.stringMatching(/^warning: .*snapshot by san.example.com/)];
+    const moved = backup('all', [], csi(1), { snapshotMoveData: true });
+    expect(await found(...disk('shop/a', driver), content(driver, 'Retain', '1'))).toEqual(doubt);
+    expect(await found(...disk('shop/a', driver), backup('all', [], csi(1)))).toEqual(doubt);
+    expect(await found(...disk('shop/a', driver), content(driver, 'Retain', '1'), moved)).toEqual([]);
+    expect(await found(...disk('shop/a', 'rook-ceph.rbd.csi.ceph.com'), backup('all', [], csi(1)))).toEqual([]);
+  });
+
+  it('a backup of files that found the volume empty is a warning', async () => {
+    const files = make('velero.io/v1 PodVolumeBackup velero/x', {
+      labels: { 'velero.io/backup-name': 'all' },
+      annotations: { 'velero.io/pvc-name': 'a' },
+      spec: { pod: { namespace: 'shop', name: 'web' } },
+      status: { phase: 'Completed', message: 'volume was empty so no snapshot was taken' },
+    });
+    expect(await found(...disk('shop/a'), backup('all', [], {}), files)).toEqual([
+      expect.stringMatching(/^warning: .*found claim a empty/),
+    ]);
+  });
+
+  it('a claim that the next sync prunes is still named when its disk is kept', async () => {
+    const resources = [listed('PersistentVolumeClaim', 'a', { requiresPruning: true, status: 'OutOfSync' })];
+    const app = application({ spec: { syncPolicy: {} }, resources, sync: 'OutOfSync' });
+    expect(await found(app, ...claimed('a', 'Retain'))).toEqual([
+      expect.stringMatching(/^warning: One commit or sync/),
+    ]);
+  });
+});
