@@ -3,6 +3,7 @@ import { labelOf } from '../model/object-ref.ts';
 import type { Foresight } from '../ports/foresight.ts';
 import { targetTime } from '../ports/read-world.ts';
 import { awakenedBy, idlePrograms } from './awakened.ts';
+import { doubtsWhereClosed } from './closed-namespaces.ts';
 import { ClusterView } from './cluster-view.ts';
 import { dataOf } from './data.ts';
 import { eventOf } from './event-of.ts';
@@ -38,7 +39,10 @@ export function consequencesIn(
     const event = eventOf(change, view);
     if (!event) return [];
     // beside other Changes too: no rule may hold up what only stops a deployer
-    return played(event, view, onlyStops(change) ? [] : rules);
+    if (onlyStops(change)) return played(event, view, []);
+    const found = played(event, view, rules);
+    const isAsked = found.some(({ data }) => data === 'lost' || data === 'unknown');
+    return isAsked ? found : [...found, ...doubtsWhereClosed(change, view)];
   });
 }
 

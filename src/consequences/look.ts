@@ -17,6 +17,7 @@ import {
   type ReadWorld,
   targetTime,
 } from '../ports/read-world.ts';
+import { claimsBehind } from './closed-namespaces.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
 import { SETTINGS } from './rules/argocd-resources.ts';
@@ -60,7 +61,8 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     const guards = changes.some(({ object }) => object.kind === 'Namespace') ? GUARDS : [];
     listed.push(...(await Promise.all(guards.map((read) => objectsOf(read, kube, { needed: false })))));
     const settings = await settingsIn(changes, listed.flat(), kube);
-    const objects = await withStrays([...listed.flat(), ...written, ...settings], changes, world, endpoint);
+    const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
+    const objects = await withStrays(read, changes, world, endpoint);
     const own = objects.map((object): Thing => ({ endpoint, object }));
     const starts = changes.some((change) => waitingDeletions.concerns(change));
     // an operator that starts may do anything to its sets

@@ -28,6 +28,8 @@ export interface Recovered {
   readonly began?: string;
   /** Claims whose volume a person has chosen against what its tags say: `namespace/name`. */
   readonly chosen?: readonly string[];
+  /** What `--choose` says: by `namespace/name` of a claim, a PersistentVolume, a disk or a snapshot. */
+  readonly choices?: Readonly<Record<string, string>>;
   /** Claims of which nothing was left, and which a person has let begin empty: `namespace/name`. */
   readonly givenUp?: readonly string[];
   /** Handles of volumes that were made since, written to, and set aside: they were to be kept. */

@@ -73,12 +73,29 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
     return { state: 'bad', text, look: `kubectl get pv ${pv.name} -o yaml` };
   }
   const id = ec2VolumeIdOf(pv.handle);
+  const choice = at.choices[name];
+  if (choice !== undefined && namesAnother(choice, pv, at))
+    return {
+      state: 'bad',
+      text: `Claim ${name} is on ${pv.name}, and not on ${choice}, which a person has chosen for it`,
+      look,
+    };
   if (isYoung(claim.createdAt ?? '', at) && isPicked(claim, pv, at.disks?.get(id ?? ''))) {
     const text = `Claim ${name} was made after the disaster, and Kubernetes gave it ${pv.name}, a volume that was free. Nothing says whose data is on it: look into it`;
     return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
   }
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
   return (found.text === OLD ? besideAnother(claim, pv, at) : undefined) ?? found;
+}
+
+/** A choice names a PersistentVolume, its disk, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */
+function namesAnother(choice: string, pv: PvFacts, { pvs, disks }: Indexed): boolean {
+  const id = ec2VolumeIdOf(pv.handle);
+  if ([pv.name, pv.handle, id, disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
+  const named = pvs.get(choice) ?? [...pvs.values()].find(({ handle }) => handle === choice);
+  return named
+    ? named.handle !== pv.handle
+    : choice.startsWith('vol-') || (choice.startsWith('snap-') && disks !== undefined);
 }
 
 /** An old volume need not be the right one: where Kubernetes chose it, and another one had this claim until the disaster, nobody has compared them. */

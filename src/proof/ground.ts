@@ -53,6 +53,8 @@ export interface Ground {
   readonly foreign: ReadonlySet<string>;
   /** Claims whose volume a person has chosen, whatever the tags say. */
   readonly chosen: ReadonlySet<string>;
+  /** What a person has named for a claim with `--choose`. */
+  readonly choices: Readonly<Record<string, string>>;
   /** Claims of which nothing was left, and which a person has let begin empty. */
   readonly givenUp: ReadonlySet<string>;
 }
@@ -72,6 +74,7 @@ export interface Indexed extends Pick<
   | 'successors'
   | 'foreign'
   | 'chosen'
+  | 'choices'
   | 'givenUp'
   | 'zones'
   | 'hasOldLabels'

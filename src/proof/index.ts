@@ -105,7 +105,7 @@ async function seen(look: () => Promise<Finding[]>): Promise<Finding[]> {
 
 async function claimsIn(
   { endpoint, namespace }: RecoveredPlace,
-  { since, began, chosen = [], givenUp = [], before = [], cluster }: Recovered,
+  { since, began, chosen = [], choices = {}, givenUp = [], before = [], cluster }: Recovered,
   said: FromManifests,
   world: ReadWorld,
 ): Promise<Finding[]> {
@@ -163,6 +163,7 @@ async function claimsIn(
     successors: await successorsOf(cloud ? entered : [], world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     chosen: new Set(chosen),
+    choices,
     givenUp: new Set(givenUp),
     ...(cloud && { cloud }),
     ...(since !== undefined && { since }),

@@ -27,17 +27,23 @@ describe('an Argo CD Application that prunes', () => {
     ['a harmless field', {}, { revisionHistoryLimit: 5 }],
     ['another path, with the automation off', { syncPolicy: {} }, { source: { path: 'empty' } }],
     ['another path, and the automation taken away with it', {}, { source: { path: 'empty' }, syncPolicy: null }],
-    ['another path, without pruning', { syncPolicy: { automated: {} } }, { source: { path: 'empty' } }],
   ])('loses nothing with %s', (_, spec, change) => {
     const app = application({ spec });
     expect(after([app, ...claimed('uploads', 'Delete')], patching(app, { spec: change }))).toEqual([]);
   });
 
-  test('loses nothing that is protected from pruning', () => {
+  test('asks, and refuses nothing, with another path and without pruning', () => {
+    const app = application({ spec: { syncPolicy: { automated: {} } } });
+    expect(
+      after([app, ...claimed('uploads', 'Delete')], patching(app, { spec: { source: { path: 'empty' } } })),
+    ).toEqual(ASKS);
+  });
+
+  test('asks, and refuses nothing, where the claim is protected from pruning', () => {
     const app = application();
     const annotations = { 'argocd.argoproj.io/sync-options': 'ServerSideApply=true, Prune=false' };
     const world = [app, ...claimed('uploads', 'Delete', { annotations })];
-    expect(after(world, patching(app, { spec: { source: { path: 'empty' } } }))).toEqual([]);
+    expect(after(world, patching(app, { spec: { source: { path: 'empty' } } }))).toEqual(ASKS);
   });
 
   test('prunes what a Change gives its mark to, by annotation or, where no object has one, by label', () => {
@@ -130,7 +136,7 @@ describe('an Argo CD Application that prunes', () => {
     const skipped = { ...application(), metadata: { ...application().metadata, annotations } };
     const world = [skipped, ...claimed('uploads', 'Delete')];
     expect(after(world, patching(skipped, { metadata: { annotations: null } }))).toEqual(MAY);
-    expect(after(world, patching(skipped, { spec: { source: { path: 'empty' } } }))).toEqual([]);
+    expect(after(world, patching(skipped, { spec: { source: { path: 'empty' } } }))).toEqual(ASKS);
   });
 
   test('may prune once no window of its project keeps it from it', () => {

@@ -29,10 +29,15 @@ beforeAll(async () => {
       team: { rules: [cluster, { ...claims, namespace: 'shop' }], allow: [] },
       // may see the claims, and not who owns them
       guest: { rules: [cluster, claims], allow: [] },
+      // may change workloads everywhere, and read claims only in another namespace
+      neighbour: {
+        rules: [cluster, { ...reads, resources: ['statefulsets'] }, { ...claims, namespace: 'wiki' }],
+        allow: [],
+      },
       nobody: { rules: [], allow: [] },
     },
   });
-  for (const name of ['admin', 'team', 'guest', 'nobody']) {
+  for (const name of ['admin', 'team', 'guest', 'neighbour', 'nobody']) {
     const access = { kubeconfig: join(dir, 'kubeconfig'), context: `sandbox-${name}` };
     worlds.set(
       name,
@@ -108,6 +113,16 @@ test('a namespace whose claims may not be read leaves nothing unsaid', async () 
     ['PersistentVolumeClaim wiki/*'],
     ['PersistentVolumeClaim shop/uploads', expect.stringMatching(/^PersistentVolumeClaim \w+\/\*$/)],
   ]);
+});
+
+test('the volumes tell of claims that may not be read: a change that is not safe is asked about', async () => {
+  const neighbour = worlds.get('neighbour')?.world as ReadWorld;
+  const database = make('apps/v1 StatefulSet shop/any');
+  const smaller = { ...patching(database, { spec: { replicas: 1 } }), risk: 'disruptive' } as const;
+  await expect
+    .poll(async () => (await foresight([smaller], neighbour)).flat())
+    .toMatchObject([{ object: { name: 'uploads' }, data: 'unknown' }]);
+  expect((await foresight([{ ...smaller, risk: 'safe' }], neighbour)).flat()).toEqual([]);
 });
 
 test('where claims cannot be read, it says so, and never that nothing follows', async () => {

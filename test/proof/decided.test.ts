@@ -16,6 +16,20 @@ describe('what a person decided', () => {
     expect(wrongIn(await prove(chosen, stillWorld(world)))).toEqual([]);
   });
 
+  it.each([
+    ['vol-0', 0],
+    [volume.metadata.name, 0],
+    ['pv-old', 1],
+    ['vol-old', 1],
+    ['snap-other', 1],
+  ])('a choice of %s is compared with the volume that the claim is on: %i wrong', async (choice, wrong) => {
+    const places = [{ endpoint: 'cluster', namespace: 'shop' }] as const;
+    const choices = { 'shop/data-db-0': choice };
+    const world = stillWorld({ ...WELL, objects: [...(WELL.objects ?? []), old] });
+    const found = await prove({ places, manifests: [], since: SINCE, chosen: Object.keys(choices), choices }, world);
+    expect(found.filter(({ text }) => text.includes('which a person has chosen'))).toHaveLength(wrong);
+  });
+
   it('a claim that was pointed at its volume is on an old one, also where no cloud knows the disk', async () => {
     const found = await look({ objects: [claim, young], noCloud: true });
     expect(wrongIn(found)).toEqual([]);

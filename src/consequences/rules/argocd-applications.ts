@@ -340,7 +340,7 @@ function isAskedAlike(was: Thing, is: Thing): boolean {
 export const PLACE = ['source', 'sources', 'sourceHydrator', 'destination', 'project'];
 
 /** Whether it deploys something else, or elsewhere. */
-function isElsewhere(was: Thing, is: Thing): boolean {
+export function isElsewhere(was: Thing, is: Thing): boolean {
   return PLACE.some((field) => !same(fieldOf(was.object, 'spec', field), fieldOf(is.object, 'spec', field)));
 }
 

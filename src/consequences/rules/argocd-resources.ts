@@ -76,7 +76,8 @@ export function isInSource(application: Thing, thing: Thing, view: ClusterView):
   return (trackedBy(thing) !== undefined || goesByLabel(view)) && marks(application, thing, view);
 }
 
-function namedIn(one: unknown): KubeObject {
+/** An entry of `status.resources`, as an object with its kind and name alone. */
+export function namedIn(one: unknown): KubeObject {
   const group = textAt(one, 'group') ?? '';
   const namespace = textAt(one, 'namespace');
   return {

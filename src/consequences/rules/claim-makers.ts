@@ -8,7 +8,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent } from '../rule.ts';
 import { isKind, keyOf, type Thing } from '../thing.ts';
 import { isInSource } from './argocd-resources.ts';
-import { deploysWith } from './flux.ts';
+import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { mayStart, startedBy } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';

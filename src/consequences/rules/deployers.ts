@@ -5,6 +5,7 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
+import { isElsewhere, PLACE } from './argocd-applications.ts';
 import { isAtRest, isCompared } from './argocd-comparison.ts';
 import { isKept, marks, orphansIn, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
@@ -86,7 +87,7 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (was && isDeepStrictEqual(tellingOf(was), tellingOf(is))) return [];
   const { kind, metadata } = is.object;
   if (isKind(is, ARGO, 'Application'))
-    return acts(is) && !(was && isAtRest(was, is, view)) ? throughSync(is, view) : [];
+    return acts(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view)) ? throughSync(is, view) : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
   if (kind === 'Restore') return broughtBack(is, view);
   if (kind === 'AppProject' || groupOf(is.object.apiVersion) === `source.${FLUX}`)
@@ -269,6 +270,8 @@ function saidIn(value: Json | undefined): Json | undefined {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value;
   if (!isJsonObject(value)) return value ?? undefined;
   const entries = Object.entries(value).flatMap(([key, one]): [string, Json][] => {
+    // what it deploys and where counts as it is written: values of a chart may have any key
+    if (PLACE.includes(key)) return [[key, one]];
     // that deployed objects are kept takes no data along
     const said = HARMLESS.has(key) || (key === 'preserveResourcesOnDeletion' && one === true) ? undefined : saidIn(one);
     return said === undefined ? [] : [[key, said]];

@@ -1,20 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, textAt } from '../../inventory/fields.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
-import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
-import { dataInReach, doubtsAbout, namespaceOf } from './reach.ts';
+import { doubtElsewhere } from './flux-elsewhere.ts';
+import {
+  deployedByFlux,
+  deployersBelow,
+  HELM,
+  isFluxDeployer,
+  KUSTOMIZE,
+  readersOf,
+  SOURCE,
+  usersOf,
+  VALUES,
+} from './flux-resources.ts';
+import { dataInReach, doubtsAbout } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
 
-const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
-const HELM = 'helm.toolkit.fluxcd.io';
-const SOURCE = 'source.toolkit.fluxcd.io';
 const GROUPS = new Set([KUSTOMIZE, HELM, SOURCE]);
-/** A HelmRelease may take its values from them, and a Kustomization what it fills in. */
-const VALUES = new Set(['ConfigMap', 'Secret']);
 
 /**
  * A Flux Kustomization with `prune: true` deletes what its source no longer holds, and all of it when it goes, unless its
@@ -53,15 +59,13 @@ export const flux: ConsequenceRule = {
   },
 };
 
-/** A new HelmRelease upgrades a release that has outlived its object. A new ConfigMap or Secret changes the values of the deployers that name it. */
+/** A new deployer takes over what has outlived an earlier one. A new ConfigMap or Secret changes the values of the deployers that name it. */
 function afterMaking(made: Thing, view: ClusterView): Reaction[] {
   if (VALUES.has(made.object.kind))
     return readersOf(made, view)
       .filter((one) => !isSuspended(one))
       .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view));
-  return isKind(made, HELM, 'HelmRelease') && acts(made)
-    ? mayLose(made, 'it may upgrade a release that is still there', view)
-    : [];
+  return isFluxDeployer(made) && !isSuspended(made) ? mayLose(made, 'it writes over what is there already', view) : [];
 }
 
 /**
@@ -70,11 +74,10 @@ function afterMaking(made: Thing, view: ClusterView): Reaction[] {
  * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
-  const deployed = deployedBy(deployer, view);
-  const places = placesOf(deployer).map((name) => namespaceOf(deployer.endpoint, name));
+  const deployed = deployedByFlux(deployer, view);
   const written = `${nameOf(deployer)} writes this volume again, with the policy from Git. Check that Git says Retain: with Delete, the disk is no longer kept`;
   return [
-    ...doubtsAbout(dataInReach([...deployed, ...places], view), `${nameOf(deployer)} may delete it: ${why}`, view),
+    ...doubtsAbout(dataInReach([deployer], view), `${nameOf(deployer)} may delete it: ${why}`, view),
     ...deployed
       .filter((one) => isKeptByPolicy(one, view))
       .map((thing): Reaction => ({ thing, through: written, data: 'unknown', may: true })),
@@ -87,15 +90,6 @@ function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
   if (!isKind(one, '', 'PersistentVolume') || dataOf(one, view) !== 'kept') return false;
   const spec = { ...(one.object['spec'] as object), persistentVolumeReclaimPolicy: 'Delete' };
   return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
-}
-
-/** Namespaces in which a deployer writes. */
-function placesOf({ object }: Thing): string[] {
-  if (fieldOf(object, 'spec', 'kubeConfig') !== undefined) return [];
-  return [
-    textAt(object, 'spec', 'targetNamespace') ?? object.metadata.namespace,
-    ...listAt(object, 'status', 'inventory', 'entries').map((one) => textAt(one, 'id')?.split('_')[0]),
-  ].filter((one) => one !== undefined);
 }
 
 /** What a program does that did not run for a while. */
@@ -162,7 +156,8 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
     : 'deletes and makes anew what it cannot change (force)';
   const own = acts(is) ? notKept(was, view) : [];
   return [
-    ...mayLose(was, 'nobody can tell what its source holds now', view),
+    // it leaves the old place, and writes in the new one
+    ...[...new Set([was, is])].flatMap((one) => mayLose(one, 'nobody can tell what its source holds now', view)),
     ...hooksOf(is, view),
     ...own.map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const })),
     ...throughChildren(is, view),
@@ -176,25 +171,10 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
 function throughChildren(parent: Thing, view: ClusterView): Reaction[] {
   const found = new Map([[keyOf(parent), parent]]);
   // a Map also gives what is added while it is read
-  for (const one of found.values()) {
-    // the view has no values, and not every kind of source: only the inventory names them
-    const written = [...deployedBy(one, view), ...inventoryOf(one).filter((entry) => !isDeployer(entry))];
-    for (const child of written.flatMap((made) => deployersBehind(made, view))) found.set(keyOf(child), child);
-  }
+  for (const one of found.values()) for (const child of deployersBelow(one, view)) found.set(keyOf(child), child);
   return [...found.values()]
     .slice(1)
     .flatMap((child) => mayLose(child, `${nameOf(parent)} may give it another source or other values`, view));
-}
-
-function isDeployer(thing: Thing): boolean {
-  return isKind(thing, KUSTOMIZE, 'Kustomization') || isKind(thing, HELM, 'HelmRelease');
-}
-
-/** The deployer that an object is, or those that read it. */
-function deployersBehind(thing: Thing, view: ClusterView): Thing[] {
-  if (isDeployer(thing)) return [thing];
-  if (VALUES.has(thing.object.kind)) return readersOf(thing, view);
-  return groupOf(thing.object.apiVersion) === SOURCE ? usersOf(thing, view) : [];
 }
 
 /** Hooks have no mark of their release. */
@@ -224,81 +204,17 @@ function keptByHelm(release: Thing, view: ClusterView): Reaction[] {
   if (!isKind(release, HELM, 'HelmRelease')) return [];
   const through = `${nameOf(release)} deletes it, unless its chart itself has helm.sh/resource-policy: keep`;
   const going = new Set(notKept(release, view));
-  return deployedBy(release, view).flatMap((thing) =>
+  return deployedByFlux(release, view).flatMap((thing) =>
     going.has(thing) ? [] : { thing, through, guess: true as const },
   );
 }
 
 /** What it deployed and is not marked to be left alone. */
 function notKept(thing: Thing, view: ClusterView): Thing[] {
-  return deployedBy(thing, view).filter(({ object }) => {
+  return deployedByFlux(thing, view).filter(({ object }) => {
     const { annotations = {}, labels = {} } = object.metadata;
     if (isKind(thing, HELM, 'HelmRelease')) return annotations['helm.sh/resource-policy'] !== 'keep';
     const words = [`${KUSTOMIZE}/prune`, `${KUSTOMIZE}/reconcile`];
     return !words.some((word) => annotations[word] === 'disabled' || labels[word] === 'disabled');
-  });
-}
-
-function deployedBy(thing: Thing, view: ClusterView): Thing[] {
-  return view.all().filter(deploysWith(thing));
-}
-
-/** By the labels that Flux writes, its inventory (`namespace_name_group_kind`), and Helm's own annotations. */
-export function deploysWith(thing: Thing): (one: Thing) => boolean {
-  const { name, namespace = '' } = thing.object.metadata;
-  const entries = new Set(
-    listAt(thing.object, 'status', 'inventory', 'entries').flatMap((one) => textAt(one, 'id') ?? []),
-  );
-  const target = textAt(thing.object, 'spec', 'targetNamespace');
-  // fluxcd.io/flux/components/helm/helmreleases, "Release name"
-  const release = textAt(thing.object, 'spec', 'releaseName') ?? (target === undefined ? name : `${target}-${name}`);
-  return ({ endpoint, object }) => {
-    if (endpoint !== thing.endpoint) return false;
-    const { labels = {}, annotations = {}, namespace: place = '' } = object.metadata;
-    if (isKind(thing, HELM, 'HelmRelease'))
-      return (
-        (labels[`${HELM}/name`] === name && (labels[`${HELM}/namespace`] ?? namespace) === namespace) ||
-        (annotations['meta.helm.sh/release-name'] === release &&
-          (annotations['meta.helm.sh/release-namespace'] ?? place) === (target ?? namespace))
-      );
-    return (
-      (labels[`${KUSTOMIZE}/name`] === name && labels[`${KUSTOMIZE}/namespace`] === namespace) ||
-      entries.has(`${place}_${object.metadata.name}_${groupOf(object.apiVersion)}_${object.kind}`)
-    );
-  };
-}
-
-/** Those that take values from this ConfigMap or Secret: it must be in their own namespace. */
-function readersOf({ endpoint, object: { kind, metadata } }: Thing, view: ClusterView): Thing[] {
-  return [...view.ofKind(KUSTOMIZE, 'Kustomization'), ...view.ofKind(HELM, 'HelmRelease')].filter((one) => {
-    const from = [
-      ...listAt(one.object, 'spec', 'valuesFrom'),
-      ...listAt(one.object, 'spec', 'postBuild', 'substituteFrom'),
-    ];
-    const isNear = one.endpoint === endpoint && one.object.metadata.namespace === metadata.namespace;
-    return isNear && from.some((named) => textAt(named, 'kind') === kind && textAt(named, 'name') === metadata.name);
-  });
-}
-
-/** Also over a HelmChart, which is a source that reads another one. */
-function usersOf(source: Thing, view: ClusterView): Thing[] {
-  const charts = isKind(source, SOURCE, 'HelmChart') ? [] : readingFrom(source, view.ofKind(SOURCE, 'HelmChart'));
-  const deployers = [...view.ofKind(KUSTOMIZE, 'Kustomization'), ...view.ofKind(HELM, 'HelmRelease')];
-  return [source, ...charts].flatMap((one) => readingFrom(one, deployers));
-}
-
-function readingFrom(source: Thing, users: readonly Thing[]): Thing[] {
-  const { name, namespace } = source.object.metadata;
-  return users.filter(({ endpoint, object }) => {
-    const named =
-      fieldOf(object, 'spec', 'sourceRef') ??
-      fieldOf(object, 'spec', 'chart', 'spec', 'sourceRef') ??
-      fieldOf(object, 'spec', 'chartRef');
-    return (
-      endpoint === source.endpoint &&
-      textAt(named, 'kind') === source.object.kind &&
-      textAt(named, 'name') === name &&
-      (textAt(named, 'namespace') ?? object.metadata.namespace) === namespace
-    );
   });
 }

@@ -1,10 +1,11 @@
 import { isCustom } from '../../inventory/custom-kinds.ts';
-import { listAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
-import { isRemote, managedBy } from './argocd-resources.ts';
+import { isRemote, managedBy, namedIn } from './argocd-resources.ts';
+import { deployedByFlux, deployersBehind, deployersBelow, isFluxDeployer, namespacesOfFlux } from './flux-resources.ts';
 import { volumesOf } from './operators.ts';
 
 const ARGO = 'argoproj.io';
@@ -39,25 +40,41 @@ export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
  */
 export function doubtsAbout(data: readonly Thing[], why: string, view: ClusterView): Reaction[] {
   // the volumes of another cluster cannot be looked at
-  return [...new Set(data)]
-    .filter((one) => view.find(one) === undefined || dataOf(one, view) === 'lost')
-    .map((thing) => ({ thing, through: `${why}. ${adviceOn(thing, view)}`, data: 'unknown', may: true }));
+  const doubted = [...new Set(data)].filter((one) => view.find(one) === undefined || dataOf(one, view) === 'lost');
+  const keep = keepAdvice(doubted.filter((one) => view.find(one) !== undefined && one.object.kind !== 'Backup'));
+  return doubted.map((thing) => ({
+    thing,
+    through: `${why}. ${adviceOn(thing, keep, view)}`,
+    data: 'unknown',
+    may: true,
+  }));
+}
+
+/** So many namespaces stand in a sentence. */
+const NAMED = 12;
+
+function keepAdvice(data: readonly Thing[]): string {
+  const all = data.flatMap(
+    ({ object }) => object.metadata.namespace ?? textAt(object, 'spec', 'claimRef', 'namespace') ?? [],
+  );
+  const names = [...new Set(all)].toSorted();
+  const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
+  const which = names.length === 0 ? 'its namespace' : `${names.length === 1 ? 'namespace' : 'each of the namespaces'} ${names.slice(0, NAMED).join(', ')}${more}`; // prettier-ignore
+  return `To keep the disks, first run keep-volumes for ${which} (with --alongside, if a run is paused)`;
 }
 
 /** Stands for a namespace in which a deployer writes. */
-export function namespaceOf(endpoint: Thing['endpoint'], name: string): Thing {
+function namespaceOf(endpoint: Thing['endpoint'], name: string): Thing {
   return { endpoint, object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } } };
 }
 
-function adviceOn(data: Thing, view: ClusterView): string {
+function adviceOn(data: Thing, keep: string, view: ClusterView): string {
   const { kind, metadata } = data.object;
   if (view.find(data) === undefined) return 'It is on another cluster';
   if (kind === 'Backup') return 'Velero deletes an expired backup once its storage is writable';
-  const state =
-    metadata.deletionTimestamp === undefined ? '' : 'It is Terminating, and goes when its pod is replaced. ';
-  const namespace = metadata.namespace ?? textAt(data.object, 'spec', 'claimRef', 'namespace');
-  const which = namespace === undefined ? 'its namespace' : `namespace ${namespace}`;
-  return `${state}To keep the disks, first run keep-volumes (pv/retain) for ${which}`;
+  return metadata.deletionTimestamp === undefined
+    ? keep
+    : `It is Terminating, and goes when its pod is replaced. ${keep}`;
 }
 
 function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
@@ -71,25 +88,34 @@ function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
 function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
   const { apiVersion, kind, metadata } = one.object;
   if (isKind(one, ARGO, 'Application')) return deployedBy(one, view);
+  if (isFluxDeployer(one)) {
+    const places = namespacesOfFlux(one).map((name) => namespaceOf(one.endpoint, name));
+    return [...deployedByFlux(one, view), ...deployersBelow(one, view), ...places];
+  }
   // a sync can make it writable, and Velero then deletes the backups that have expired
   if (isKind(one, 'velero.io', 'BackupStorageLocation'))
     return textAt(one.object, 'spec', 'accessMode') === 'ReadOnly' ? view.ofKind('velero.io', 'Backup') : [];
   return [...view.ownedBy(metadata.uid), ...(isCustom(apiVersion, kind) ? volumesOf(one, view) : [])];
 }
 
-/** What an Application has deployed and can be seen, and the namespaces in which it writes. */
+/** What an Application has deployed and can be seen, the namespaces in which it writes, and the deployers of Flux whose sources or values it writes. */
 function deployedBy(application: Thing, view: ClusterView): Thing[] {
-  const { object, endpoint } = application;
+  const { object } = application;
   const seen = managedBy(application, view).flatMap(({ thing, seen }) => (seen ? [thing] : []));
+  const endpoint = isRemote(application) ? 'cluster' : application.endpoint;
+  const listed = listAt(object, 'status', 'resources').map((one): Thing => ({ endpoint, object: namedIn(one) }));
   // a namespace of the same name on another cluster is not one of this cluster
-  if (isRemote(application) && endpoint === 'cluster' && seen.length === 0) return [];
+  if (isRemote(application) && application.endpoint === 'cluster' && seen.length === 0) return [];
+  const sources = [fieldOf(object, 'spec', 'source'), ...listAt(object, 'spec', 'sources')];
   const names = [
     textAt(object, 'spec', 'destination', 'namespace'),
-    ...listAt(object, 'status', 'resources').map((one) => textAt(one, 'namespace')),
+    ...sources.flatMap((one) => ['kustomize', 'helm'].map((tool) => textAt(one, tool, 'namespace'))),
+    ...listed.map((one) => one.object.metadata.namespace),
   ].filter((one) => one !== undefined);
   return [
     ...seen,
-    ...[...new Set(names)].map((name) => namespaceOf(isRemote(application) ? 'cluster' : endpoint, name)),
+    ...[...new Set(names)].map((name) => namespaceOf(endpoint, name)),
+    ...listed.filter((one) => !isFluxDeployer(one)).flatMap((one) => deployersBehind(one, view)),
   ];
 }
 

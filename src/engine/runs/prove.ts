@@ -66,6 +66,7 @@ export async function recoveredIn(
       ...(volumes !== undefined && { before: JSON.parse(await blobs.get(volumes)) as VolumeBefore[] }),
       ...(began !== undefined && { began }),
       ...(chosen.length > 0 && { chosen }),
+      ...(planning.choices && { choices: planning.choices }),
       ...(givenUp.length > 0 && { givenUp }),
       ...(setAside.length > 0 && { setAside }),
       ...(planning.cluster && { cluster: planning.cluster }),

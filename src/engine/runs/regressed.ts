@@ -23,9 +23,11 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const look = await lookAt(instance, env, context.planning);
     tellNews(look.found, instance.id, context);
     const planned = plannedStepOf(look, context.planning);
-    if (changesOf(planned).every((change) => isTakenFurther(change, instance.id, context))) continue;
+    // what has brought data back, and finds a doubt about it now, is not done: later steps would let users in
+    const isInDoubt = planned.effect === 'blocked' && planned.recovers === true && !look.cannotSee;
+    if (!isInDoubt && changesOf(planned).every((change) => isTakenFurther(change, instance.id, context))) continue;
     const why = planned.because === '' ? '' : `: ${planned.because}`;
-    const because = `${counted(changesOf(planned).length, 'change')} again${why}`;
+    const because = `${isInDoubt ? 'a decision' : `${counted(changesOf(planned).length, 'change')} again`}${why}`;
     await context.recorder.record({ type: 'step.regressed', step: instance.id, because });
     context.host.tell({ code: 'step.regressed', level: 'warning', step: instance.id, data: { because } });
     found.push(instance);
