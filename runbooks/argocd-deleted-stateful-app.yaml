@@ -378,7 +378,7 @@ phases:
           choose:
             question: What should happen to the tasks that were missed since the incident start?
             answers:
-              expire: They fail. Customers see them as failed. drctl asks you to confirm this.
+              expire: They fail. Customers see them as failed.
               run: All of them run now, one after the other.
       - id: expire
         title: Let missed tasks fail

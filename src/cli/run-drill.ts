@@ -19,6 +19,8 @@ import { runJson } from './render/json.ts';
 import { wrapped } from './render/layout.ts';
 import { breakSandbox, startPinned } from './run-sandbox.ts';
 import { sandboxTarget } from './sandbox-target.ts';
+import { hasEnded } from '../journal/fold.ts';
+import { titleOfStep } from '../journal/step-title.ts';
 import { listenToSignals } from './signals.ts';
 import { openPlayground, stopSandboxProgram } from './wire-sandbox.ts';
 import { wire } from './wire.ts';
@@ -128,10 +130,12 @@ async function stopped(
     await abortRun(result.run, { word: 'abort', because: 'the drill was stopped' }, tools);
   if (flags.json) process.stdout.write(`${JSON.stringify(runJson(result), null, 2)}\n`);
   say(`DRILL STOPPED  ${result.because}.`);
+  const { state } = result;
   const { stepsText } = await import('./render/status.ts');
-  say(
-    `${stepsText(result.state)}. The application is ${compared.same ? '' : 'NOT yet '}as it was before the incident.`,
-  );
+  const left = Object.keys(state.opened?.stepDigests ?? {}).filter((id) => !hasEnded(state.steps[id]));
+  const more = left.length > 1 ? `, and ${left.length - 1} more` : '';
+  say(`${stepsText(state)}.${left[0] === undefined ? '' : ` NOT done: ${titleOfStep(state, left[0])}${more}.`}`);
+  say(compared.same ? 'The claims are back on their data.' : 'Not all data is back yet.');
   say('A drill cannot be continued. To begin again:');
   say(`drctl drill ${name}`);
 }

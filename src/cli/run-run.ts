@@ -34,6 +34,7 @@ import {
   targetOf,
   type ParameterFlags,
 } from './session-flags.ts';
+import { withPlace } from './render/command.ts';
 import { listenToSignals } from './signals.ts';
 import { offerResume } from './offer-resume.ts';
 import { localStateWarning } from './state-warning.ts';
@@ -204,8 +205,10 @@ export async function withTools(
   const host = await notifyAt(flags.notify, chosen.host);
   const tools = wire({ config, state, host, interactive: chosen.interactive });
   const drain = new Drain();
-  const signals = listenToSignals(drain, (text) =>
-    chosen.host.tell({ code: 'run.draining', level: 'warning', data: { because: text } }),
+  const signals = listenToSignals(
+    drain,
+    (text) => chosen.host.tell({ code: 'run.draining', level: 'warning', data: { because: text } }),
+    () => void endAtOnce(chosen),
   );
   try {
     const result = await work(tools, found, drain, chosen);
@@ -215,6 +218,16 @@ export async function withTools(
     signals.stop();
     await chosen.close();
   }
+}
+
+/** The same as a kill, for which the journal is made: the next resume first looks at what was on its way. */
+async function endAtOnce(chosen: ChosenHost): Promise<void> {
+  await chosen.close();
+  const next = withPlace('drctl resume');
+  process.stderr.write(
+    `STOPPED  A server does not answer. The result of the last changes may not be known.\nContinue, when it answers again:\n${next}\n`,
+  );
+  process.exit(exitCode('unknown'));
 }
 
 async function showResult(result: RunResult, json: boolean, heads: ResultHeads | undefined): Promise<void> {

@@ -12,6 +12,8 @@ export interface ClusterPlace {
 interface AwsPlace {
   readonly region: string;
   readonly profile?: string;
+  /** Of a sandbox. Without it a command goes to the real AWS. */
+  readonly endpoint?: string;
 }
 
 /** How kubectl and the AWS CLI reach what a target names. */
@@ -40,6 +42,7 @@ export function inContext(text: string, { context, kubeconfig, aws }: ClusterPla
         '--region',
         aws.region,
         ...(aws.profile === undefined ? [] : ['--profile', aws.profile]),
+        ...(aws.endpoint === undefined ? [] : ['--endpoint-url', aws.endpoint]),
       ]),
     }),
   };

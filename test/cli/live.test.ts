@@ -259,3 +259,9 @@ describe('progress', () => {
     );
   });
 });
+
+it('says so when a step that waits for nothing has been silent for long', () => {
+  expect(changing().after(10_000).frame()).not.toContain('NO NEWS');
+  expect(changing().after(45_000).frame()).toContain('NO NEWS for 45s. If this step is not slow, check your network');
+  expect(doneOne(changing().after(45_000), 'a').frame()).not.toContain('NO NEWS');
+});

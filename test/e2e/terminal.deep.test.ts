@@ -124,7 +124,8 @@ describe.runIf(hasScript)('on a terminal', () => {
       terminal.type('no\r');
       const { code, stdout } = await terminal.ended;
       expect(code).toBe(3);
-      expect(stdout).toMatch(/\d+ of \d+ steps done\. The application is as it was before the incident\./);
+      expect(stdout).toContain('NOT done: Write down what is left to do.');
+      expect(stdout).toContain('The claims are back on their data.');
     },
   );
 
@@ -181,6 +182,25 @@ describe.runIf(hasScript)('on a terminal', () => {
     const claims = place.writes().filter((line) => line.path.includes('/persistentvolumeclaims'));
     expect(claims.map((line) => line.status)).toEqual([201]);
   });
+
+  test(
+    'Ctrl-C twice ends the process while the cluster does not answer, and the run can be resumed',
+    { timeout: 90_000 },
+    async () => {
+      const terminal = new Terminal([...PLAIN, '--yes']);
+      await until('a first write', () => place.writes().length > 0);
+      const hanging = await place.fault({}, { delayMs: 60_000 });
+      await sleep(1_000);
+      terminal.type('\x03');
+      await terminal.sees(/Press it again/);
+      terminal.type('\x03');
+      const { code, stdout } = await terminal.ended;
+      expect([4, 5]).toContain(code);
+      expect(stdout).toContain('drctl resume');
+      await place.control.call('faults.remove', { id: hanging });
+      expect(documentOf(await place.run(['resume', '--yes', '--json'])).outcome).toBe('succeeded');
+    },
+  );
 
   test('without a terminal on both ends nobody is asked', async () => {
     const ran = await place.run(RUN, { stdin: 'yes\nyes\nyes\n' });

@@ -202,6 +202,23 @@ describe('what was approved', () => {
     expect(bench.world.audit).toEqual([]);
   });
 
+  it('is taken back by a "no" to what has changed, also if that change is gone at the resume', async () => {
+    const bench = new Bench(runbookOf({ p: { z: {}, a: { with: { boxes: { a: 'on', b: 'on' } } } } }));
+    bench.world.set('b', { first: 'on' });
+    const no = answers({ moved: 'no' });
+    await bench.run({
+      script: (question) => {
+        if (question.kind === 'confirm') bench.world.boxes.delete('b');
+        if (question.kind === 'moved') bench.world.set('b', { first: 'on' });
+        return no(question);
+      },
+    });
+    expect(await bench.resume({ script: no })).toMatchObject({ exit: 'declined' });
+    expect(bench.host.asked.at(-1)?.text).toContain('said no to this before');
+    expect(bench.world.boxes.has('a')).toBe(false);
+    expect(await bench.resume({ script: answers({ moved: 'yes' }) })).toMatchObject({ exit: 'done' });
+  });
+
   it('of a step that protects is done before anybody is asked about what is new', async () => {
     const bench = new Bench(one({ uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on' } } }));
     bench.world.set('b', { first: 'on' });

@@ -1,4 +1,5 @@
 import type { Guard } from '../../model/action.ts';
+import { formatDuration } from '../../model/duration.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
 import { snapshotsOf } from '../next.ts';
@@ -330,6 +331,12 @@ function guardOf(
   };
 }
 
+/** The size of the loss stands in the table, since a small screen has room for nothing else. */
+function gapText({ startedAt = '' }: BackupFacts, impactAt: string): string {
+  const gap = Date.parse(impactAt) - Date.parse(startedAt);
+  return gap > 0 ? `: ${formatDuration(gap)} is lost` : '';
+}
+
 function evidenceOf(usable: readonly BackupFacts[], chosen: BackupFacts | undefined, impactAt: string): Evidence {
   return {
     title: `Backups, newest first. The incident start was at ${impactAt.replace(/\.\d+Z$/, 'Z')}`,
@@ -340,7 +347,7 @@ function evidenceOf(usable: readonly BackupFacts[], chosen: BackupFacts | undefi
         one.name,
         one.startedAt ?? '?',
         one === chosen
-          ? 'THIS ONE'
+          ? `THIS ONE${gapText(one, impactAt)}`
           : Date.parse(one.startedAt ?? '') >= Date.parse(impactAt)
             ? 'after the incident start'
             : '',

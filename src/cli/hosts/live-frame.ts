@@ -129,11 +129,21 @@ function detailLines(step: LiveStep, look: FrameLook): string[] {
   const line = (text: string): string => fitted(`  ${text}`, look.width - INDENT.length);
   return [
     ...(step.trouble === undefined ? [] : [line(`TROUBLE: ${step.trouble}`)]),
+    ...silenceOf(step, look.now).map(line),
     ...(step.doing === '' ? [] : [line(step.doing)]),
     ...(step.wait ? [waitLine('waits', step.wait.because, step.wait, look)] : []),
     ...[...step.checks].slice(0, 3).map(([check, wait]) => waitLine('checks', `${check}: ${wait.because}`, wait, look)),
     ...(step.checks.size > 3 ? [line(`and ${step.checks.size - 3} more checks`)] : []),
   ];
+}
+
+/** Milliseconds. A step that waits for something says so every few seconds. */
+const QUIET = 30_000;
+
+function silenceOf({ heardAt, wait, checks, trouble }: LiveStep, now: number): string[] {
+  const quiet = now - (heardAt ?? now);
+  if (quiet < QUIET || wait || checks.size > 0 || trouble !== undefined) return [];
+  return [`NO NEWS for ${formatDuration(wholeSeconds(quiet))}. If this step is not slow, check your network`];
 }
 
 function waitLine(lead: string, text: string, wait: Wait, { width, now }: FrameLook): string {

@@ -17,6 +17,8 @@ export interface LiveStep {
   end: string;
   beganAt?: number;
   endedAt?: number;
+  /** Milliseconds since the epoch: the last notice about it. */
+  heardAt?: number;
   /** Changes performed here, and how many the last plan still had. */
   done: number;
   left: number;
@@ -98,6 +100,7 @@ export class LiveRun {
   }
 
   #hearStep(code: Notice['code'], step: LiveStep, data: Notice['data'], at: number): void {
+    step.heardAt = at;
     switch (code) {
       case 'step.began':
         this.#begin(step, at);

@@ -3,6 +3,7 @@ import { judge } from '../../model/answering.ts';
 import type { Question, QuestionKind } from '../../model/question.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Recorder } from '../performing/recorder.ts';
+import type { Approvals } from './approvals.ts';
 
 /** Questions about the moment: an earlier answer says nothing about the next time. */
 const ONE_USE: ReadonlySet<QuestionKind> = new Set(['trouble', 'hold', 'settle']);
@@ -46,6 +47,15 @@ export function stands(
   if (state.actedSince(answered.seq, answered.step)) return true;
   const fresh = clock.now() - Date.parse(answered.at) < FRESH;
   return fresh && (answered.answer.via === 'inbox' || answered.answer.by === operator);
+}
+
+/** A "no" to a step that had changed. It also takes back the earlier yes to the rest of that step, until somebody says yes again. */
+export function refusalOf(
+  step: string,
+  { recorder, approvals }: { readonly recorder: Pick<Recorder, 'state'>; readonly approvals: Approvals },
+): AnsweredQuestion | undefined {
+  const last = recorder.state.answers.findLast((one) => one.step === step && one.kind === 'moved');
+  return last?.answer.value === 'no' && last.seq > approvals.of(step, step).since ? last : undefined;
 }
 
 /** Who resumes a run after a "no" wants to be asked again. Only "no" among the named answers of a gate is an answer like the others. */

@@ -147,11 +147,13 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
 }
 
 export function contextsOf({ cluster, argocd, aws }: Target): Contexts {
-  const { region = '', profile } = aws ?? {};
+  const { region = '', profile, endpoint } = aws ?? {};
   return {
     cluster: cluster.context,
     ...(argocd && { argocd: argocd.context }),
-    ...(aws && { aws: { region, ...(profile !== undefined && { profile }) } }),
+    ...(aws && {
+      aws: { region, ...(profile !== undefined && { profile }), ...(endpoint !== undefined && { endpoint }) },
+    }),
   };
 }
 

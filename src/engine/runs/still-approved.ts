@@ -5,7 +5,7 @@ import { digestOf } from '../../model/digest.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { baseOf } from '../planning/environment.ts';
 import { APPROVING } from '../questions/asker.ts';
-import { stands } from '../questions/standing-answers.ts';
+import { refusalOf, stands } from '../questions/standing-answers.ts';
 import type { RunContext } from '../steps/run-context.ts';
 
 /**
@@ -29,13 +29,13 @@ export function tellOfApproved(
   // an earlier step may have done a part of it
   const done = new Set(Object.values(state.steps).flatMap((step) => doneChanges(step).map(keyOf)));
   for (const step of new Set(agreed.flatMap((one) => one.step ?? []))) {
-    if (hasEnded(state.steps[step])) continue;
+    if (hasEnded(state.steps[step]) || refusalOf(step, context)) continue;
     const left = approvals
       .of(step, baseOf(step))
       .items.flatMap((item) => [...item.changes])
       .filter((change) => !done.has(keyOf(change)));
     if (left.length === 0) continue;
-    const because = `this was approved before, and is done without another question: ${titles.get(step) ?? step}. ${deedsOf(
+    const because = `this was approved before, and is done without another question: ${titles.get(step) ?? step}. At most: ${deedsOf(
       left,
     )
       .map(({ text }) => text)

@@ -7,6 +7,7 @@ import { UNDONE } from '../../model/journal.ts';
 import { alone } from '../questions/approvals.ts';
 import { choiceBehind, type Chosen } from '../questions/choose-again.ts';
 import type { Verdict } from '../planning/cover.ts';
+import { refusalOf } from '../questions/standing-answers.ts';
 import { endStep } from './end-step.ts';
 import type { StepLoop } from './step-loop.ts';
 import { verdictOn } from './verdict.ts';
@@ -15,7 +16,8 @@ import { verdictOn } from './verdict.ts';
 export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'covered' | 'ended' | 'stopped'> {
   const { instance, context } = loop;
   const verdict = verdictOn(planned, instance, context);
-  if (verdict.covered && !loop.regressed) return 'covered';
+  const refusal = verdict.covered ? refusalOf(instance.id, context) : undefined;
+  if (verdict.covered && !loop.regressed && !refusal) return 'covered';
   const chosen = choiceBehind(instance.step, context.runbook, context.recorder.state);
   const without = drctlCommand('resume', shortRun(context.recorder.run), '--skip', instance.id, '--because', 'REASON');
   const answer = await context.asker.ask({
@@ -25,10 +27,13 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       step: instance.id,
       changes: verdict.covered ? changesOf(planned) : verdict.changes,
       ...(loop.regressed && { regressed: true }),
+      ...(refusal && { after: refusal.seq }),
     },
     text: loop.regressed
       ? regressedText(planned, context.recorder.state.steps[instance.id]?.regressed)
-      : movedText(planned, verdict, chosen, context.approvals.of(instance.id, instance.step.id).items.length > 0),
+      : refusal
+        ? `${planned.title}? ${refusal.answer.by} said no to this before`
+        : movedText(planned, verdict, chosen, context.approvals.of(instance.id, instance.step.id).items.length > 0),
     ...(chosen && {
       notes: {
         whenNo:

@@ -27,7 +27,7 @@ function gateOf(planned: PlannedStep, { step }: Instance): Gate | undefined {
     ...before,
     at: 'before',
     confirm: true,
-    message: before?.message ?? `${planned.title}, without knowing what follows?`,
+    message: before?.message ?? `Do "${planned.title}" all the same?`,
   };
 }
 

@@ -2,6 +2,7 @@ import { changeDigestOf, isTask, type Change, type Item } from '../../model/chan
 import { isJsonObject } from '../../model/json.ts';
 import type { PlannedStep } from '../../model/plan.ts';
 import type { Answer, Choice } from '../../model/question.ts';
+import { shortRun } from '../../model/short-run.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 
@@ -53,17 +54,22 @@ async function doneBy(
   instance: Instance,
   change: Change,
   planned: PlannedStep,
-  context: Pick<RunContext, 'asker' | 'drain' | 'due'>,
+  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'recorder'>,
 ): Promise<Answer | undefined> {
   const { step } = instance;
   const mayWait = step.dueBefore !== undefined;
   const before = context.due.neededFor(step);
+  // a runbook does not know the name of its run, and another run may be newer
+  const instruction = instructionOf(change).replace(
+    '(drctl report)',
+    `(drctl report ${shortRun(context.recorder.run)})`,
+  );
   for (;;) {
     const answer = await context.asker.ask({
       kind: 'task',
       planned,
       about: { step: instance.id, after: change.after },
-      text: `${instructionOf(change)}${neededText(before)}`,
+      text: `${instruction}${neededText(before)}`,
       choices: [
         DONE,
         mayWait
