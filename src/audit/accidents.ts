@@ -4,6 +4,7 @@ import { dataOf } from '../consequences/data.ts';
 import type { ObjectEvent } from '../consequences/rule.ts';
 import { nameOf, refOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt } from '../inventory/fields.ts';
+import { isWorkClaim } from '../inventory/work-claims.ts';
 import type { Consequence } from '../model/change.ts';
 import type { JsonObject } from '../model/json.ts';
 import { besideGuard, guardIn } from './guarded.ts';
@@ -175,7 +176,7 @@ function deletedBy({ effect, object, data }: Consequence, view: ClusterView): De
   if (effect !== 'deletes' || data === 'unknown') return undefined;
   if (kind !== 'PersistentVolumeClaim' && kind !== 'StatefulSet') return undefined;
   const thing = view.withUid(object.uid ?? '');
-  if (thing ? isLeaving(thing) : !view.closed.has(namespace)) return undefined;
+  if (thing ? isLeaving(thing) || isWorkClaim(thing.object) : !view.closed.has(namespace)) return undefined;
   // where its volume is deleted first, the consequence has no data any more
   return { kind, namespace, name, isLost: data === 'lost' || (thing !== undefined && dataOf(thing, view) === 'lost') };
 }

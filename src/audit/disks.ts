@@ -1,6 +1,7 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { FOLDERS, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../inventory/fields.ts';
+import { isWorkClaim } from '../inventory/work-claims.ts';
 
 export const claimKey = (namespace: string, name: string): string => `${namespace}/${name}`;
 
@@ -8,11 +9,11 @@ export function keyOfClaim({ object: { metadata } }: Thing): string {
   return claimKey(metadata.namespace ?? '', metadata.name);
 }
 
-/** Claims that have a disk. */
+/** Claims that have a disk, without those on which a backup program only works. */
 export function disksIn(view: ClusterView): Thing[] {
   return view
     .ofKind('', 'PersistentVolumeClaim')
-    .filter(({ object }) => textAt(object, 'spec', 'volumeName') !== undefined);
+    .filter(({ object }) => textAt(object, 'spec', 'volumeName') !== undefined && !isWorkClaim(object));
 }
 
 export function volumeOf({ endpoint, object }: Thing, view: ClusterView): Thing | undefined {

@@ -47,14 +47,23 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   return { isCopied: isRecent, isSafe: false, text: `${text} ${doubt}` };
 }
 
-/** Copies of files and moved snapshots are objects of their own: without them a good backup looks empty. */
-function whyBlind(claim: Thing, { hidden, backups }: Seen): string | undefined {
+/** Why a kind cannot be read that may be a copy of this claim. Without copies of files and moved snapshots, a good backup of Velero looks empty. */
+function whyBlind(claim: Thing, { hidden, backups, view }: Seen): string | undefined {
   const { namespace = '' } = claim.object.metadata;
   const mayHave = backups.some(
     (one) => concerns(one, namespace) && one.trouble === undefined && !one.isForeign && one.home !== namespace,
   );
   const kinds = ['Backup', ...(mayHave ? ['PodVolumeBackup', 'DataUpload'] : [])];
-  return kinds.map((kind) => hidden.get(`velero.io/${kind}`)).find((why) => why !== undefined);
+  const driver = textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver');
+  return [
+    ...kinds.map((kind) => `velero.io/${kind}`),
+    'volsync.backube/ReplicationSource',
+    ...(driver === undefined ? [] : ['snapshot.storage.k8s.io/VolumeSnapshotContent']),
+    ...(driver === 'driver.longhorn.io' ? ['longhorn.io/Backup'] : []),
+    ...(labelOf(claim, DATABASE) === undefined ? [] : ['postgresql.cnpg.io/Backup']),
+  ]
+    .map((kind) => hidden.get(kind))
+    .find((why) => why !== undefined);
 }
 
 function doubtOf(
@@ -76,7 +85,32 @@ function doubtOf(
   return doubtOfDriver(driver) ?? doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
 }
 
+const DATABASE = 'cnpg.io/cluster';
+const INSTANCE = 'cnpg.io/instanceName';
+
+function labelOf({ object }: Thing, key: string): string | undefined {
+  return object.metadata.labels?.[key];
+}
+
 function copyOf(claim: Thing, seen: Seen): Copy | undefined {
+  return ownCopyOf(claim, seen) ?? copyOfInstance(claim, seen);
+}
+
+/** CloudNativePG takes snapshots of one instance, and recovers all from it. That needs each disk of that instance (cloudnative-pg#9053). */
+function copyOfInstance(claim: Thing, seen: Seen): Copy | undefined {
+  if (labelOf(claim, DATABASE) === undefined) return undefined;
+  const members = disksIn(seen.view)
+    .filter(({ object }) => object.metadata.namespace === claim.object.metadata.namespace)
+    .filter((one) => labelOf(one, DATABASE) === labelOf(claim, DATABASE) && labelOf(one, INSTANCE) !== undefined);
+  return [...Map.groupBy(members, (one) => labelOf(one, INSTANCE)).values()]
+    .flatMap((disks) => {
+      const copies = disks.flatMap((one) => ownCopyOf(one, seen) ?? []);
+      return copies.length === disks.length ? copies.toSorted((a, b) => a.at - b.at).slice(0, 1) : [];
+    })
+    .toSorted((a, b) => b.at - a.at)[0];
+}
+
+function ownCopyOf(claim: Thing, seen: Seen): Copy | undefined {
   const { view, backups, copies, snapshots } = seen;
   const backup = backups.find((one) => hasCopy(one, claim, view) && !isGone(one, claim, snapshots));
   const made = madeAt(claim, view);

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
-import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
+import { fieldOf, listAt, numberAt, textAt } from '../inventory/fields.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { doubtOfDriver, isOnItsDisk, keyOfClaim, volumeOf } from './disks.ts';
 import { doubtOfStorage, homeOf } from './served.ts';
@@ -80,6 +80,7 @@ const KINDS: readonly CopyKind[] = [
         ? undefined
         : timeAt(source, 'status', 'lastSyncTime');
     },
+    doubt: doubtOfVolSync,
     of: (source) => `claim ${source.metadata.namespace}/${textAt(source, 'spec', 'sourcePVC')}`,
   },
   {
@@ -92,6 +93,16 @@ const KINDS: readonly CopyKind[] = [
     of: (backup) => `disk ${textAt(backup, 'status', 'volumeName')}`,
   },
 ];
+
+function doubtOfVolSync(source: KubeObject): string | undefined {
+  // it counts such a run as successful (volsync: mover-restic/entry.sh)
+  if (textAt(source, 'status', 'latestMoverStatus', 'logs')?.includes('skipping backup'))
+    return 'VolSync found the claim empty, and stored nothing. Look whether it is empty.';
+  const claims = listAt(source, 'spec', 'restic', 'moverVolumes').flatMap(
+    (one) => textAt(one, 'volumeSource', 'persistentVolumeClaim', 'claimName') ?? [],
+  );
+  return claims.length === 0 ? undefined : `Its repository may be on claim ${claims.join(' or ')} of this namespace.`;
+}
 
 /** The file server of a backup by Longhorn. The address of an S3 storage is in a Secret. */
 export function shareOf(backup: KubeObject): string | undefined {

@@ -320,9 +320,9 @@ it('claims nothing of backups that it may not read', async () => {
   const forbidden = new DrctlError(CANNOT_SEE, 'target', 'you may not list Backups');
   const facts: typeof kube.facts = (version, kind, ...rest) =>
     kind === 'Backup' ? Promise.reject(forbidden) : kube.facts(version, kind, ...rest);
-  const { weaknesses, extra } = await audit({ ...world, kube: () => ({ ...kube, facts }) });
+  const { weaknesses, unseen } = await audit({ ...world, kube: () => ({ ...kube, facts }) });
   expect(weaknesses).toMatchObject([{ severity: 'warning', text: expect.stringContaining('do not let you see') }]);
-  expect(extra).toEqual([
-    'whether a backup has what would be lost: you may not list backups.longhorn.io, backups.postgresql.cnpg.io in the whole cluster',
+  expect(unseen).toEqual([
+    expect.stringContaining('you may not list backups.longhorn.io, backups.postgresql.cnpg.io, backups.velero.io'),
   ]);
 });

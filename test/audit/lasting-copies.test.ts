@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { audit } from '../../src/audit/index.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { application, listed } from '../consequences/application.ts';
 import { claimed, make } from '../consequences/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
-import { backup, csi, disk, location, NOW, places, TODAY } from './backed-up.ts';
+import { backup, csi, disk, EBS, location, NOW, places, TODAY } from './backed-up.ts';
 
 describe('a copy needs a sign that it outlives the namespace', () => {
   const found = async (...objects: KubeObject[]): Promise<string[]> => {
@@ -54,6 +55,49 @@ describe('a copy needs a sign that it outlives the namespace', () => {
       expect.stringMatching(/^warning: .*found claim a empty/),
     ]);
   });
+
+  const source = (restic: JsonObject, logs: string) =>
+    make('volsync.backube/v1alpha1 ReplicationSource shop/a', {
+      spec: { sourcePVC: 'a', restic },
+      status: { lastSyncTime: TODAY, latestMoverStatus: { result: 'Successful', logs } },
+    });
+
+  it('VolSync: its own claims are no data; a skipped run, or a repository beside the claim, is a warning', async () => {
+    const good = source({}, 'snapshot 0ff74383 saved');
+    expect(await found(...disk('shop/a'), good, ...disk('shop/cache', EBS, { owners: [good] }))).toEqual([]);
+    const moverVolumes = [{ volumeSource: { persistentVolumeClaim: { claimName: 'repo' } } }];
+    for (const one of [source({}, '== Directory is empty skipping backup ==='), source({ moverVolumes }, '')])
+      expect(await found(...disk('shop/a'), one)).toEqual([expect.stringMatching(/^warning: /)]);
+  });
+
+  it('snapshots of all disks of one instance are a copy of the whole database', async () => {
+    const disks = ['pg-1', 'pg-1-wal', 'pg-2', 'pg-2-wal'].flatMap((name) =>
+      disk(`shop/${name}`, EBS, { labels: { 'cnpg.io/cluster': 'pg', 'cnpg.io/instanceName': name.slice(0, 4) } }),
+    );
+    const of = (...names: string[]) =>
+      names.map((name) =>
+        make(`snapshot.storage.k8s.io/v1 VolumeSnapshotContent ${name}`, {
+          spec: { driver: EBS, deletionPolicy: 'Retain', source: { volumeHandle: `pv-shop-${name}` } },
+          status: { readyToUse: true, creationTime: Date.parse(TODAY) * 1e6 },
+        }),
+      );
+    expect(await found(...disks, ...of('pg-2', 'pg-2-wal'))).toEqual([]);
+    expect(await found(...disks, ...of('pg-2', 'pg-1-wal'))).toEqual([expect.stringMatching(/^data: /)]);
+  });
+
+  it.each(['VolumeSnapshotClass', 'VolumeSnapshotContent', 'ReplicationSource'])(
+    'without the right to list %s, audit does not pass',
+    async (kind) => {
+      const kinds = [
+        make('snapshot.storage.k8s.io/v1 VolumeSnapshotClass one'),
+        content(EBS, 'Delete', '1'),
+        source({}, ''),
+      ];
+      const objects = [...places, location, ...disk('shop/a'), ...kinds];
+      const { unseen } = await audit(stillWorld({ objects, now: NOW, forbidden: [kind] }));
+      expect(unseen).toEqual([expect.stringContaining('whether a backup has what would be lost')]);
+    },
+  );
 
   it('a claim that the next sync prunes is still named when its disk is kept', async () => {
     const resources = [listed('PersistentVolumeClaim', 'a', { requiresPruning: true, status: 'OutOfSync' })];

@@ -61,8 +61,9 @@ const owner = make('v1 ConfigMap shop/tenant');
 let change: Change;
 
 async function lay(): Promise<void> {
-  const outlet = worlds.get('admin')?.door.open(grantOf(systemClock));
   const create = async (object: typeof owner): Promise<typeof owner> => {
+    // a grant is good for ten seconds, which a busy machine may need for all of these
+    const outlet = worlds.get('admin')?.door.open(grantOf(systemClock));
     const { uid: _, ...metadata } = object.metadata;
     return (await outlet?.kube('cluster', { verb: 'create', object: { ...object, metadata } })) ?? object;
   };

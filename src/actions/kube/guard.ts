@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { applicationOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { isWorkClaim } from '../../inventory/work-claims.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -63,8 +64,10 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
     const [home, all, sets, named, policy] = found;
     const marks = new Set([...(home ? [home] : []), ...all, ...sets].flatMap(deployersOf));
     const applications = named.filter((one) => isInCluster(one) || namesOf(one).some((name) => marks.has(name)));
-    // a claim that lives with its pod must be able to go with it
-    const claims = all.filter(({ metadata }) => !metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'));
+    // a claim that lives with its pod must be able to go with it, and a backup that cannot clean up makes no next one
+    const claims = all.filter(
+      (one) => !isWorkClaim(one) && !one.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'),
+    );
     // an operator deletes its own sets, and makes them anew, when they cannot be changed otherwise
     const free = sets.filter(({ metadata }) => metadata.ownerReferences === undefined);
     const [own = [], written = []] = [false, true].map((isWritten) =>

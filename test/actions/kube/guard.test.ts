@@ -19,6 +19,9 @@ it('keeps what one commit can delete, and the namespace of the Applications that
   const objects = [
     ...places,
     ...claimed('data', 'Delete'),
+    ...claimed('volsync-data-src', 'Delete', {
+      owners: [make('volsync.backube/v1alpha1 ReplicationSource shop/data')],
+    }),
     make('apps/v1 StatefulSet shop/db'),
     make('apps/v1 StatefulSet shop/bus', { owners: [kafka] }),
     application('shop'),
