@@ -16,6 +16,8 @@ export interface Looked {
   readonly hidden?: readonly HiddenOwner[];
   /** Namespaces in which claims or their StatefulSets may not be read. */
   readonly closed?: ReadonlySet<string>;
+  /** Kinds that are served and may not be listed, as `HelmRelease`, or as `HelmRelease shop` for one namespace. */
+  readonly unread?: ReadonlySet<string>;
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Argo CD lives on a cluster of its own. */
@@ -36,11 +38,13 @@ export class ClusterView {
   readonly now: number;
   readonly applied: ReadonlyMap<Change, KubeObject>;
   readonly #apart: boolean;
+  readonly #unread: ReadonlySet<string>;
 
   constructor({ things = [], now, apart = false, applied = new Map<Change, KubeObject>(), ...unseen }: Looked) {
     for (const thing of things) this.put(thing);
     this.hidden = unseen.hidden ?? [];
     this.closed = unseen.closed ?? new Set();
+    this.#unread = unseen.unread ?? new Set();
     this.now = now;
     this.applied = applied;
     this.#apart = apart;
@@ -50,6 +54,11 @@ export class ClusterView {
   homeOf(endpoint: Endpoint): Thing['endpoint'] | undefined {
     if (endpoint === 'argocd') return this.#apart ? 'argocd' : 'cluster';
     return endpoint === 'cluster' ? 'cluster' : undefined;
+  }
+
+  /** Whether objects of this kind may be there that the view does not have. */
+  isUnread(kind: string, namespace = ''): boolean {
+    return this.#unread.has(kind) || this.#unread.has(`${kind} ${namespace}`);
   }
 
   put(thing: Thing): void {

@@ -74,7 +74,8 @@ function snapshotData(snapshot: Thing, view: ClusterView): Data {
   const content = view
     .ofKind('snapshot.storage.k8s.io', 'VolumeSnapshotContent')
     .find(({ endpoint, object }) => endpoint === snapshot.endpoint && object.metadata.name === name);
-  return content ? dataOf(content, view) : 'none';
+  if (content) return dataOf(content, view);
+  return name !== undefined && view.isUnread('VolumeSnapshotContent') ? 'unknown' : 'none';
 }
 
 function byPolicy(policy: string): Data {

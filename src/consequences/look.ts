@@ -43,6 +43,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
   const things: Thing[] = [];
   const hidden: HiddenOwner[] = [];
   const closed = new Set<string>();
+  const unread = new Set<string>();
   // a target that names no other Argo CD has one reader for both
   const apart = world.kube('cluster') !== world.kube('argocd');
   const touchesArgo = apart && changes.some(({ object }) => object.endpoint === 'argocd');
@@ -56,7 +57,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     const isNeeded = ({ versions }: KindRead): boolean => groups.has(groupOf(versions[0] ?? ''));
     const listed = await Promise.all([
       ...DATA_KINDS.map((read) => objectsOf(read, kube, { needed: true, closed })),
-      ...CONTROLLER_KINDS.map((read) => objectsOf(read, kube, { needed: isNeeded(read) })),
+      ...CONTROLLER_KINDS.map((read) => objectsOf(read, kube, { needed: isNeeded(read), unread })),
     ]);
     const guards = changes.some(({ object }) => object.kind === 'Namespace') ? GUARDS : [];
     listed.push(...(await Promise.all(guards.map((read) => objectsOf(read, kube, { needed: false })))));
@@ -71,7 +72,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     hidden.push(...owners.hidden);
   }
   const applied = await appliedOf(changes, world);
-  return new ClusterView({ now: targetTime(world), things, hidden, closed, apart, applied });
+  return new ClusterView({ now: targetTime(world), things, hidden, closed, unread, apart, applied });
 }
 
 /**
@@ -213,20 +214,19 @@ interface How {
   readonly needed: boolean;
   /** Takes the namespaces that may not be read. */
   readonly closed?: Set<string>;
+  /** Takes the kind, where it may not be read at all or in some namespaces. */
+  readonly unread?: Set<string>;
 }
 
-async function objectsOf(
-  { versions, kind }: KindRead,
-  kube: KubeReader,
-  { needed, closed }: How,
-): Promise<readonly KubeObject[]> {
+async function objectsOf({ versions, kind }: KindRead, kube: KubeReader, how: How): Promise<readonly KubeObject[]> {
   try {
     for (const version of versions)
-      if ((await kube.resource(version, kind)) !== undefined) return await readableOf(version, kind, kube, closed);
+      if ((await kube.resource(version, kind)) !== undefined) return await readableOf(version, kind, kube, how);
     return [];
   } catch (error) {
-    if (!needed && isDrctlError(error, CANNOT_SEE)) return [];
-    throw error;
+    if (how.needed || !isDrctlError(error, CANNOT_SEE)) throw error;
+    how.unread?.add(kind);
+    return [];
   }
 }
 
@@ -235,7 +235,7 @@ async function readableOf(
   apiVersion: string,
   kind: string,
   kube: KubeReader,
-  closed?: Set<string>,
+  { closed, unread }: How,
 ): Promise<readonly KubeObject[]> {
   try {
     return await kube.facts(apiVersion, kind, {}, reducedOf);
@@ -246,8 +246,10 @@ async function readableOf(
     const found = namespaces.map((namespace) =>
       limit(async () => {
         const objects = await kube.facts(apiVersion, kind, { namespace }, reducedOf).catch(unlessForbidden);
-        if (!objects) closed?.add(namespace);
-        return objects;
+        if (objects) return objects;
+        closed?.add(namespace);
+        unread?.add(`${kind} ${namespace}`);
+        return undefined;
       }),
     );
     const readable = (await Promise.all(found)).filter((one) => one !== undefined);

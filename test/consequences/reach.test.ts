@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { ClusterView } from '../../src/consequences/cluster-view.ts';
+import { consequencesIn } from '../../src/consequences/foresee.ts';
+import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
+import type { Change } from '../../src/model/change.ts';
 import type { JsonObject } from '../../src/model/json.ts';
 import { application, listed, prune } from './application.ts';
-import { after, applying, claimed, make, patching } from './objects.ts';
+import { after, applying, claimed, make, NOW, patching } from './objects.ts';
 
 const ASKS = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
 const UPLOADS = claimed('uploads', 'Delete');
@@ -65,5 +69,86 @@ describe('a deployer reaches the namespace that drctl gives it', () => {
     const app = elsewhere({ destination: { namespace: 'shop' } });
     const spec = { source: { helm: { valuesObject: { name: 'other' } } } };
     expect(after([app, ...UPLOADS], patching(app, { spec }))).toEqual(ASKS);
+  });
+});
+
+describe('where nothing tells where a deployer will write, it reaches all namespaces', () => {
+  const resumed = (one: ReturnType<typeof make>, ...others: ReturnType<typeof make>[]): string[] =>
+    after([one, ...others, ...UPLOADS], patching(one, { spec: { suspend: false } }));
+
+  test('a Kustomization whose HelmRelease is gone', () => {
+    const entries = [{ id: 'flux-system_db_helm.toolkit.fluxcd.io_HelmRelease' }];
+    const parent = kustomization({ suspend: true }, { inventory: { entries } });
+    expect(resumed(parent)).toEqual(ASKS);
+    expect(resumed(parent, release({ targetNamespace: 'wiki' }))).toEqual([]);
+  });
+
+  test('a new Kustomization without a target namespace', () => {
+    expect(after(UPLOADS, applying(kustomization({}), true))).toEqual(ASKS);
+    expect(after(UPLOADS, applying(kustomization({ targetNamespace: 'wiki' }), true))).toEqual([]);
+  });
+
+  test('an Application whose child is gone', () => {
+    const child = { group: 'argoproj.io', version: 'v1alpha1', kind: 'Application', namespace: 'argocd', name: 'gone' };
+    const spec = { destination: { namespace: 'argocd' }, syncPolicy: {} };
+    const root = application({ spec, resources: [child], sync: 'OutOfSync' });
+    expect(after([root, ...UPLOADS], patching(root, { spec: { syncPolicy: prune } }))).toEqual(ASKS);
+  });
+});
+
+test('an Application may know this cluster by any name', () => {
+  const named = { ...application({ spec: { destination: { name: 'prod', namespace: 'shop' } } }), status: {} };
+  expect(after(UPLOADS, applying(named, true))).toEqual(ASKS);
+});
+
+test.each<JsonObject>([{ spec: { source: { targetRevision: 'v1' } } }, { operation: { sync: { revision: 'v1' } } }])(
+  'an older revision may say policy Delete of a kept volume that is Synced: %j',
+  (change) => {
+    const volume = make('v1 PersistentVolume static', { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    const resources = [{ version: 'v1', kind: 'PersistentVolume', name: 'static', status: 'Synced' }];
+    const app = application({ spec: { syncPolicy: { automated: {} } }, resources });
+    expect(after([app, volume], patching(app, change))).toEqual(['PersistentVolume static: unknown, maybe']);
+  },
+);
+
+test('a set with whenScaled: Delete that is made over its old claims takes them up', () => {
+  const set = make('apps/v1 StatefulSet shop/db', {
+    spec: {
+      replicas: 1,
+      persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    },
+  });
+  expect(after(claimed('data-db-0', 'Delete'), applying(set, true))).toEqual([
+    'PersistentVolumeClaim shop/data-db-0: unknown, maybe',
+  ]);
+  expect(after(claimed('data-db-0', 'Retain'), applying(set, true))).toEqual([]);
+});
+
+describe('what may not be read is not taken for absent', () => {
+  const dataAfter = (objects: ReturnType<typeof make>[], unread: string[], change: Change): string[] => {
+    const things = objects.map((object) => ({ endpoint: 'cluster' as const, object }));
+    const view = new ClusterView({ now: NOW, things, unread: new Set(unread) });
+    return consequencesIn(view, [change], CONSEQUENCE_RULES)
+      .flat()
+      .map(({ object, data }) => `${object.name}: ${data}`);
+  };
+
+  test('a deployer of Flux that may take values from a ConfigMap', () => {
+    const values = { ...make('v1 ConfigMap flux-system/values'), data: { replicas: '3' } };
+    const objects = [values, ...claimed('uploads', 'Delete', { labels: { 'helm.toolkit.fluxcd.io/name': 'db' } })];
+    const change = patching(values, { data: { replicas: '1' } });
+    for (const unread of ['HelmRelease', 'Kustomization flux-system'])
+      expect(dataAfter(objects, [unread], change)).toEqual(['uploads: unknown']);
+    expect(dataAfter(objects, ['HelmRelease wiki'], change)).toEqual([]);
+  });
+
+  test('the content of a snapshot', () => {
+    const status = { boundVolumeSnapshotContentName: 'content' };
+    const parent = kustomization({ suspend: true, targetNamespace: 'shop' });
+    const objects = [parent, make('snapshot.storage.k8s.io/v1 VolumeSnapshot shop/nightly', { status })];
+    const change = patching(parent, { spec: { suspend: false } });
+    expect(dataAfter(objects, ['VolumeSnapshotContent'], change)).toEqual(['nightly: unknown']);
+    expect(dataAfter(objects, [], change)).toEqual([]);
   });
 });

@@ -241,13 +241,18 @@ function replacedByForce(was: Thing | undefined, is: Thing, view: ClusterView): 
  * once if that is gone. The source itself cannot be read here.
  */
 function healed(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
-  if (!syncs(is) || (was && syncs(was) && !isElsewhere(was, is))) return [];
+  if (!syncs(is) || (was && syncs(was) && !isElsewhere(was, is) && isAskedAlike(was, is))) return [];
+  // "Synced" says nothing about another source or revision
+  const isKnown = isCompared(is) && !(was && isElsewhere(was, is));
   const through = `${nameOf(is)} writes back what its source says of it; if that is policy Delete, its disk goes: set Retain there first`;
   return managedBy(is, view)
     .filter(
       ({ kind, isSynced, thing: { object } }) =>
         kind === 'PersistentVolume' &&
-        (!isSynced || writesIgnored(is, kind) || (appliesAll(is) && writtenBackOf(object)?.policy === 'Delete')) &&
+        (!isSynced ||
+          !isKnown ||
+          writesIgnored(is, kind) ||
+          (appliesAll(is) && writtenBackOf(object)?.policy === 'Delete')) &&
         textAt(object, 'spec', 'persistentVolumeReclaimPolicy') === 'Retain',
     )
     .map(({ thing }) => ({ thing, through, data: goesAtOnce(thing, view) ? 'lost' : 'unknown', may: true }));

@@ -7,9 +7,9 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
 import { isElsewhere, PLACE } from './argocd-applications.ts';
 import { isAtRest, isCompared } from './argocd-comparison.ts';
-import { isKept, marks, orphansIn, trackedBy } from './argocd-resources.ts';
-import { isFullyKnown, switchedOnBy, trimmedBy } from './argocd-templates.ts';
-import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
+import { isKept, marks, trackedBy } from './argocd-resources.ts';
+import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
+import { dataElsewhere, dataInReach, doubtsAbout, keptVolumesBelow, leftBehind } from './reach.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 
 const ARGO = 'argoproj.io';
@@ -43,7 +43,12 @@ export const deployers: ConsequenceRule = {
   react({ was, is }: ObjectEvent, view): Reaction[] {
     if (!is) return [];
     const reach = reachOfStart({ ...(was && { was }), is }, view) ?? reachOf({ ...(was && { was }), is }, view);
-    return doubtsAbout(reach.filter(isData), `${nameOf(is)} may let it be deleted${gitText(is)}`, view);
+    const below = isKind(is, ARGO, 'Application') && reach.length > 0 ? keptVolumesBelow(is, view) : [];
+    const through = `an Application below ${nameOf(is)} writes this volume again, with the policy from Git. Check that Git says Retain`;
+    return [
+      ...doubtsAbout(reach.filter(isData), `${nameOf(is)} may let it be deleted${gitText(is)}`, view),
+      ...below.map((thing): Reaction => ({ thing, through, data: 'unknown', may: true })),
+    ];
   },
 };
 
@@ -69,8 +74,17 @@ function reachOfStart(event: ObjectEvent, view: ClusterView): readonly Thing[] |
   if (!startedBy(event).includes('argocd-applicationset-controller')) return undefined;
   return view
     .ofKind(ARGO, 'ApplicationSet')
-    .flatMap((set) => (isFullyKnown(set) ? [...switchedOnBy(set, view), ...trimmedBy(set, view)] : [set]))
+    .flatMap((set) =>
+      isFullyKnown(set)
+        ? [...switchedOnBy(set, view), ...trimmedBy(set, view), ...(lacksOne(set, view) ? leftBehind(view) : [])]
+        : [set],
+    )
     .flatMap((one) => dataInReach([one], view));
+}
+
+function lacksOne(set: Thing, view: ClusterView): boolean {
+  const there = new Set(view.ofKind(ARGO, 'Application').map(({ object }) => object.metadata.name));
+  return [...(templatesOf(set)?.keys() ?? [])].some((name) => !there.has(name));
 }
 
 function isListed({ object }: Thing): boolean {
@@ -118,27 +132,9 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
   return acts(deployer) ? throughSync(deployer, view) : [];
 }
 
-/**
- * A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. A parent
- * also makes anew the Applications that are gone.
- */
+/** A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. */
 function throughSync(application: Thing, view: ClusterView): readonly Thing[] {
-  const reached = [...dataInReach([application], view), ...dataElsewhere(application, view)];
-  if (!deploysApplications(application)) return reached;
-  const children = listAt(application.object, 'status', 'resources').filter((one) =>
-    APPLICATIONS.has(textAt(one, 'kind') ?? ''),
-  );
-  if (children.length === 0 || !isCompared(application)) return [...reached, ...deployedData(view)];
-  const orphans = orphansIn(view).filter(({ owner }) =>
-    children.some((one) => textAt(one, 'name') === owner || textAt(one, 'kind') === 'ApplicationSet'),
-  );
-  return [
-    ...reached,
-    ...dataInReach(
-      orphans.map(({ thing }) => thing),
-      view,
-    ),
-  ];
+  return [...dataInReach([application], view), ...dataElsewhere(application, view)];
 }
 
 /** Those that it has made, where it writes them otherwise; and those of others that bear a name which it gives now. */

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, textAt } from '../../inventory/fields.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { doubtElsewhere } from './flux-elsewhere.ts';
@@ -17,7 +16,7 @@ import {
   usersOf,
   VALUES,
 } from './flux-resources.ts';
-import { dataInReach, doubtsAbout } from './reach.ts';
+import { dataInReach, doubtsAbout, isKeptByPolicy } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
 
 const GROUPS = new Set([KUSTOMIZE, HELM, SOURCE]);
@@ -42,7 +41,7 @@ export const flux: ConsequenceRule = {
     if (VALUES.has(was.object.kind))
       return is && isDeepStrictEqual(fieldOf(was.object, 'data'), fieldOf(is.object, 'data'))
         ? []
-        : readersOf(was, view).flatMap((one) => pruned(one, one, view));
+        : [...readersOf(was, view).flatMap((one) => pruned(one, one, view)), ...unreadReaders(was, view)];
     const group = groupOf(was.object.apiVersion);
     if (!GROUPS.has(group)) return [];
     if (group === SOURCE)
@@ -62,10 +61,26 @@ export const flux: ConsequenceRule = {
 /** A new deployer takes over what has outlived an earlier one. A new ConfigMap or Secret changes the values of the deployers that name it. */
 function afterMaking(made: Thing, view: ClusterView): Reaction[] {
   if (VALUES.has(made.object.kind))
-    return readersOf(made, view)
-      .filter((one) => !isSuspended(one))
-      .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view));
+    return [
+      ...readersOf(made, view)
+        .filter((one) => !isSuspended(one))
+        .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view)),
+      ...unreadReaders(made, view),
+    ];
   return isFluxDeployer(made) && !isSuspended(made) ? mayLose(made, 'it writes over what is there already', view) : [];
+}
+
+/** Deployers that may not be read can take values from it, and can write wherever Flux has left a mark. */
+function unreadReaders(values: Thing, view: ClusterView): Reaction[] {
+  const { namespace = '' } = values.object.metadata;
+  if (!['Kustomization', 'HelmRelease'].some((kind) => view.isUnread(kind, namespace))) return [];
+  const marked = view
+    .all()
+    .filter(({ object }) =>
+      Object.keys(object.metadata.labels ?? {}).some((key) => key.includes('toolkit.fluxcd.io/')),
+    );
+  const why = `you may not read the Kustomizations or HelmReleases of namespace ${namespace}: one may take values from ${nameOf(values)}`;
+  return doubtsAbout(dataInReach(marked, view), why, view);
 }
 
 /**
@@ -83,13 +98,6 @@ function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
       .map((thing): Reaction => ({ thing, through: written, data: 'unknown', may: true })),
     ...doubtElsewhere(deployer, why),
   ];
-}
-
-/** A volume whose disk would go with policy Delete. */
-function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
-  if (!isKind(one, '', 'PersistentVolume') || dataOf(one, view) !== 'kept') return false;
-  const spec = { ...(one.object['spec'] as object), persistentVolumeReclaimPolicy: 'Delete' };
-  return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
 }
 
 /** What a program does that did not run for a while. */

@@ -4,8 +4,17 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
-import { isRemote, managedBy, namedIn } from './argocd-resources.ts';
-import { deployedByFlux, deployersBehind, deployersBelow, isFluxDeployer, namespacesOfFlux } from './flux-resources.ts';
+import { isCompared } from './argocd-comparison.ts';
+import { isRemote, managedBy, namedIn, trackedBy } from './argocd-resources.ts';
+import { inventoryOf } from './flux-elsewhere.ts';
+import {
+  deployedByFlux,
+  deployersBehind,
+  deployersBelow,
+  isFluxDeployer,
+  KUSTOMIZE,
+  namespacesOfFlux,
+} from './flux-resources.ts';
 import { volumesOf } from './operators.ts';
 
 const ARGO = 'argoproj.io';
@@ -22,11 +31,48 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
     ...view.ofKind('', 'PersistentVolumeClaim'),
     ...view.ofKind('snapshot.storage.k8s.io', 'VolumeSnapshot'),
   ];
-  const inPlaces = near.filter(({ endpoint, object }) => places.has(`${endpoint} ${object.metadata.namespace ?? ''}`));
+  const isAnywhere = reached.some((one) => mayWriteAnywhere(one, view));
+  const inPlaces = near.filter(
+    ({ endpoint, object }) => isAnywhere || places.has(`${endpoint} ${object.metadata.namespace ?? ''}`),
+  );
   return [...new Set([...reached.filter(isData), ...inPlaces])];
 }
 
-/** The same on other clusters, where only the status of an Application tells of it. What is Synced exists. */
+const DEPLOYERS = new Set(['Application', 'ApplicationSet', 'Kustomization', 'HelmRelease']);
+
+/** Nothing tells where it will write: it makes a deployer that is gone or may not be read, or it has never said what it deploys. */
+function mayWriteAnywhere(deployer: Thing, view: ClusterView): boolean {
+  const { object, endpoint } = deployer;
+  const isApplication = isKind(deployer, ARGO, 'Application');
+  if (!isApplication && !isKind(deployer, KUSTOMIZE, 'Kustomization')) return false;
+  if (fieldOf(object, 'spec', 'kubeConfig') !== undefined) return false;
+  const listed = isApplication
+    ? listAt(object, 'status', 'resources').map((one): Thing => ({ endpoint, object: namedIn(one) }))
+    : inventoryOf(deployer);
+  const makes = listed.filter((one) => DEPLOYERS.has(one.object.kind));
+  if (makes.some((one) => [endpoint, 'cluster' as const].every((at) => !view.find({ ...one, endpoint: at }))))
+    return true;
+  if (!isApplication) return listed.length === 0 && textAt(object, 'spec', 'targetNamespace') === undefined;
+  const isParent = makes.length > 0 || textAt(object, 'spec', 'destination', 'namespace') === object.metadata.namespace;
+  return isParent && (listed.length === 0 || !isCompared(deployer));
+}
+
+/** Kept volumes whose manifests the Applications below this one write: Git may say policy Delete of them. */
+export function keptVolumesBelow(top: Thing, view: ClusterView): Thing[] {
+  return allBelow([top], view)
+    .filter((one) => one !== top && isKind(one, ARGO, 'Application'))
+    .flatMap((one) => managedBy(one, view).map(({ thing }) => thing))
+    .filter((one) => isKeptByPolicy(one, view));
+}
+
+/** A volume whose disk would go with policy Delete. */
+export function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
+  if (!isKind(one, '', 'PersistentVolume') || dataOf(one, view) !== 'kept') return false;
+  const spec = { ...(one.object['spec'] as object), persistentVolumeReclaimPolicy: 'Delete' };
+  return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
+}
+
+/** Data in reach on other clusters, where only the status of an Application tells of it. What is Synced exists. */
 export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
   return allBelow([top], view)
     .filter((one) => isKind(one, ARGO, 'Application') && isRemote(one))
@@ -40,7 +86,9 @@ export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
  */
 export function doubtsAbout(data: readonly Thing[], why: string, view: ClusterView): Reaction[] {
   // the volumes of another cluster cannot be looked at
-  const doubted = [...new Set(data)].filter((one) => view.find(one) === undefined || dataOf(one, view) === 'lost');
+  const doubted = [...new Set(data)].filter(
+    (one) => view.find(one) === undefined || ['lost', 'unknown'].includes(dataOf(one, view)),
+  );
   const keep = keepAdvice(doubted.filter((one) => view.find(one) !== undefined && one.object.kind !== 'Backup'));
   return doubted.map((thing) => ({
     thing,
@@ -88,6 +136,7 @@ function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
 function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
   const { apiVersion, kind, metadata } = one.object;
   if (isKind(one, ARGO, 'Application')) return deployedBy(one, view);
+  if (isKind(one, ARGO, 'ApplicationSet')) return [...view.ownedBy(metadata.uid), ...leftBehind(view)];
   if (isFluxDeployer(one)) {
     const places = namespacesOfFlux(one).map((name) => namespaceOf(one.endpoint, name));
     return [...deployedByFlux(one, view), ...deployersBelow(one, view), ...places];
@@ -98,14 +147,22 @@ function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
   return [...view.ownedBy(metadata.uid), ...(isCustom(apiVersion, kind) ? volumesOf(one, view) : [])];
 }
 
+/** Objects whose Application is gone. A set may make that anew. */
+export function leftBehind(view: ClusterView): Thing[] {
+  const there = new Set(view.ofKind(ARGO, 'Application').map(({ object }) => object.metadata.name));
+  return view.all().filter((one) => {
+    const owner = trackedBy(one)?.replace(/^.*_/, '');
+    return owner !== undefined && !there.has(owner);
+  });
+}
+
 /** What an Application has deployed and can be seen, the namespaces in which it writes, and the deployers of Flux whose sources or values it writes. */
 function deployedBy(application: Thing, view: ClusterView): Thing[] {
   const { object } = application;
   const seen = managedBy(application, view).flatMap(({ thing, seen }) => (seen ? [thing] : []));
+  // Argo CD may know this cluster by any name or address
   const endpoint = isRemote(application) ? 'cluster' : application.endpoint;
   const listed = listAt(object, 'status', 'resources').map((one): Thing => ({ endpoint, object: namedIn(one) }));
-  // a namespace of the same name on another cluster is not one of this cluster
-  if (isRemote(application) && application.endpoint === 'cluster' && seen.length === 0) return [];
   const sources = [fieldOf(object, 'spec', 'source'), ...listAt(object, 'spec', 'sources')];
   const names = [
     textAt(object, 'spec', 'destination', 'namespace'),

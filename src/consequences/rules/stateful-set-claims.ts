@@ -31,7 +31,7 @@ function concernsMembers(change: Change): boolean {
 
 function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!is) return [];
-  if (!was) return deletesWhenScaled(is) ? adopted(is, view) : [];
+  if (!was) return deletesWhenScaled(is) ? [...adopted(is, view), ...takenUp(undefined, is, view)] : [];
   if (endOf(is) >= endOf(was) && startOf(is) <= startOf(was)) return takenUp(was, is, view);
   if (!deletesWhenScaled(is)) return [];
   const through = `StatefulSet ${textAt(is.object, 'metadata', 'name') ?? ''} deletes the claims of members that are scaled away (whenScaled: Delete)`;
@@ -39,12 +39,12 @@ function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
 }
 
 /** A claim of an earlier member is safe while no member has it. Once one has, it goes with that member: and Argo CD, Flux or an autoscaler may scale back at once. */
-function takenUp(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+function takenUp(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
   // a deployer that restores the number of members also restores the policy
-  const mayDelete = deletesWhenScaled(is) || deletesWhenScaled(was) || isDeleteInManifest(is);
+  const mayDelete = deletesWhenScaled(is) || (was !== undefined && deletesWhenScaled(was)) || isDeleteInManifest(is);
   if (!mayDelete || membersOf(is) <= membersOf(was)) return [];
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
-  return claimsOutside(was, membersOf(was), view)
+  return claimsOutside(was ?? is, membersOf(was), view)
     .filter((claim) => hasMemberWith(claim, is) && dataOf(claim, view) === 'lost')
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
