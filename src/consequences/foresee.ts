@@ -70,10 +70,11 @@ function played(
       const guess = one.guess || reaction.guess === true;
       const may = one.may || guess || reaction.may === true;
       const deletes = (reaction.effect ?? 'deletes') === 'deletes' && reaction.data !== 'unknown';
-      // what surely goes needs no guess
-      if (gone.has(reaction.thing.object)) continue;
+      const before = gone.get(reaction.thing.object);
+      // What surely goes needs no guess. What only may go can also stay, and lose its data in another way.
+      if (before && (!before.may || reaction.data === undefined)) continue;
       consequences.push(consequenceOf(reaction, { may, guess }, view));
-      if (!deletes) continue;
+      if (!deletes || before) continue;
       gone.set(reaction.thing.object, { thing: reaction.thing, may });
       if (view.find(reaction.thing)) dropped.add(reaction.thing);
       view.drop(reaction.thing);

@@ -108,6 +108,9 @@ test.each<JsonObject>([{ spec: { source: { targetRevision: 'v1' } } }, { operati
     const resources = [{ version: 'v1', kind: 'PersistentVolume', name: 'static', status: 'Synced' }];
     const app = application({ spec: { syncPolicy: { automated: {} } }, resources });
     expect(after([app, volume], patching(app, change))).toEqual(['PersistentVolume static: unknown, maybe']);
+    // that it may also be pruned, and would be kept then, does not hide this
+    const pruning = application({ resources });
+    expect(after([pruning, volume], patching(pruning, change))).toContain('PersistentVolume static: unknown, maybe');
   },
 );
 
