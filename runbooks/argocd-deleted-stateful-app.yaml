@@ -376,7 +376,7 @@ phases:
           means: there is a setting for it
         gate:
           choose:
-            question: What should happen to the tasks that were missed since the incident start?
+            question: What should happen to the tasks that were missed since the incident start? Only expire asks once more
             answers:
               expire: They fail. Customers see them as failed.
               run: All of them run now, one after the other.

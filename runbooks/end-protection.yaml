@@ -27,7 +27,7 @@ phases:
     needs: []
     steps:
       - id: storage
-        title: Set the backup storage back to how it was
+        title: Set the backup storage back, so that old backups can expire again
         uses: velero/location
         when: params.velero
         with: { state: as-before, veleroNamespace: '${{ params.veleroNamespace }}' }

@@ -24,7 +24,7 @@ it('shows what is held by run, each command once, and only the one that lets go 
     Schedule     velero/hourly
   run not known
     Application  argocd/shop  by west/freeze
-To start them again:
+Only once the recovery is over, or given up. To start them again:
 drctl run end-protection --target prod --param a=b
 `,
   );

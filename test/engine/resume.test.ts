@@ -216,7 +216,7 @@ describe('resume', () => {
     bench.world.fault = () => undefined;
     expect(await bench.resume()).toMatchObject({ exit: 'done' });
     expect(bench.host.codes('warning').map(({ data }) => data['because'])).toContainEqual(
-      expect.stringContaining('approved before, and is done without another question: a. At most: Deletes Box y'),
+      expect.stringContaining('approved before, and asks again only if it has changed: a. At most: Deletes Box y'),
     );
     expect(bench.host.questions).toEqual([]);
   });

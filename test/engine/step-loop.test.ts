@@ -219,6 +219,16 @@ describe('what was approved', () => {
     expect(await bench.resume({ script: answers({ moved: 'yes' }) })).toMatchObject({ exit: 'done' });
   });
 
+  it('at the gate of a step that had nothing to do at first is not asked a second time', async () => {
+    const gate = { at: 'before', confirm: true } as const;
+    const bench = new Bench(runbookOf({ p: { z: {}, a: { gate }, m: { gate } } }));
+    bench.world.set('a', { first: 'on' });
+    await bench.run({ script: (question) => (question.step === 'm' ? 'no' : 'yes') });
+    bench.world.boxes.delete('a');
+    expect(await bench.resume({ script: () => 'yes' })).toMatchObject({ exit: 'done' });
+    expect(bench.host.questions.filter((one) => one.startsWith('a:'))).toEqual(['a:confirm']);
+  });
+
   it('of a step that protects is done before anybody is asked about what is new', async () => {
     const bench = new Bench(one({ uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on' } } }));
     bench.world.set('b', { first: 'on' });

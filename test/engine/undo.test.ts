@@ -63,6 +63,14 @@ describe('undo', () => {
     expect(bench.world.boxes.get('a')?.fields).toEqual({ first: null });
   });
 
+  it('is named as the reason when a resume asks whether to do the step again', async () => {
+    const bench = new Bench(runbookOf({ p: { a: {}, m: { gate: { at: 'before', confirm: true } } } }));
+    await bench.run({ script: (question) => (question.step === 'm' ? 'no' : 'yes') });
+    await undo(bench, 'a');
+    await bench.resume({ script: answers({ moved: 'no' }) });
+    expect(bench.host.asked[0]?.text).toContain('undone by drctl undo');
+  });
+
   it('of a step that was done twice takes each change back once, and says that the run still needs it', async () => {
     const bench = new Bench(
       runbookOf({ p: { a: { until: 'z' }, m: { gate: { at: 'before', confirm: true } }, z: {} } }),

@@ -48,6 +48,12 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   'no-pv': ({ claim, candidates }) => {
     const taken = candidates.find(({ under }) => under?.claim);
     const by = taken?.under?.claim;
+    if ((!taken || !by) && claim.chosen !== undefined)
+      return [
+        `${claim.chosen} is chosen, and has no PersistentVolume. Only a step with pv/rebuild makes one`,
+        'make it by hand. Copy that of another member, and give it a new name, this disk, its zone, and no claimRef: kubectl get pv NAME -o yaml',
+        'or add a step with pv/rebuild before this one, and resume with --accept-definition',
+      ];
     if (!taken || !by)
       return [
         ...chooseLines({ claim, candidates }),

@@ -25,7 +25,7 @@ export function holdsText({ target, holds, unseen }: StandingHolds, width = 80):
     // a run that is not over starts them at its end, after everything else that it has to do
     ...withHead('Their run starts them again once it is through. To go on with it:', commands.filter(isResume), width),
     ...withHead(
-      'To start them again:',
+      'Only once the recovery is over, or given up. To start them again:',
       // Argo CD and Flux are not started while a workload is still stopped
       commands
         .filter((one) => !isResume(one))

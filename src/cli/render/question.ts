@@ -92,7 +92,7 @@ function headOf({ kind, number }: Question, { total }: QuestionLook): string {
 }
 
 const THEN_LEADS: Partial<Record<Question['kind'], string>> = {
-  trouble: 'Only once this step has ended, without',
+  trouble: 'Only once this step has ended, as a rule without',
   choice: 'Once your choice is final, without',
 };
 

@@ -47,7 +47,7 @@ export function resultText(result: RunResult, look: ResultLook): string {
       [...new Set(Object.values(state.steps).flatMap(({ mind }) => (mind === undefined ? [] : [sentence(mind)])))],
       width,
     ),
-    ...section('WAITS FOR', waitingTexts(state, isOver(state) ? [] : result.waitingFor), width),
+    ...section('WAITS FOR', waitingTexts(state, isOver(state) || look.heads ? [] : result.waitingFor), width),
     ...leftLines(state, width),
     ...section('EARLIER', isOver(state) ? [earlierText(state) ?? []].flat() : [], width),
     ...nextLines(result, width),

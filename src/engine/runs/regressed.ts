@@ -1,5 +1,6 @@
 import { counted } from '../../model/counted.ts';
 import type { Change } from '../../model/change.ts';
+import { UNDONE } from '../../model/journal.ts';
 import { changesOf } from '../../model/plan.ts';
 import type { Phase, Step } from '../../model/runbook.ts';
 import { hasEnded } from '../../journal/fold.ts';
@@ -28,8 +29,15 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     if (!isInDoubt && changesOf(planned).every((change) => isTakenFurther(change, instance.id, context))) continue;
     const why = planned.because === '' ? '' : `: ${planned.because}`;
     const because = `${isInDoubt ? 'a decision' : `${counted(changesOf(planned).length, 'change')} again`}${why}`;
-    await context.recorder.record({ type: 'step.regressed', step: instance.id, because });
-    context.host.tell({ code: 'step.regressed', level: 'warning', step: instance.id, data: { because } });
+    // a person who has undone it stays the reason
+    if (state.regressed !== UNDONE)
+      await context.recorder.record({ type: 'step.regressed', step: instance.id, because });
+    context.host.tell({
+      code: 'step.regressed',
+      level: 'warning',
+      step: instance.id,
+      data: { because: state.regressed === UNDONE ? UNDONE : because },
+    });
     found.push(instance);
   }
   return found;

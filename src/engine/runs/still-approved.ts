@@ -35,7 +35,7 @@ export function tellOfApproved(
       .items.flatMap((item) => [...item.changes])
       .filter((change) => !done.has(keyOf(change)));
     if (left.length === 0) continue;
-    const because = `this was approved before, and is done without another question: ${titles.get(step) ?? step}. At most: ${deedsOf(
+    const because = `this was approved before, and asks again only if it has changed: ${titles.get(step) ?? step}. At most: ${deedsOf(
       left,
     )
       .map(({ text }) => text)

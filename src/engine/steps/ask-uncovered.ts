@@ -1,3 +1,4 @@
+import { deedsOf } from '../../changes/deeds.ts';
 import { counted } from '../../model/counted.ts';
 import type { Choice } from '../../model/question.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
@@ -18,6 +19,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
   const verdict = verdictOn(planned, instance, context);
   const refusal = verdict.covered ? refusalOf(instance.id, context) : undefined;
   if (verdict.covered && !loop.regressed && !refusal) return 'covered';
+  if (verdict.covered && !refusal && isFirstWork(loop)) return begunAgain(loop);
   const chosen = choiceBehind(instance.step, context.runbook, context.recorder.state);
   const without = drctlCommand('resume', shortRun(context.recorder.run), '--skip', instance.id, '--because', 'REASON');
   const answer = await context.asker.ask({
@@ -54,11 +56,22 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
     context.drain.start({ is: 'declined', because: `"no" at ${planned.title}; that change was not made` }, instance.id);
     return 'stopped';
   }
-  if (loop.regressed) {
-    if (!(await typedAgain(planned, loop))) return 'stopped';
-    await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
-    loop.begunAgain();
-  }
+  if (!loop.regressed) return 'covered';
+  return (await typedAgain(planned, loop)) ? begunAgain(loop) : 'stopped';
+}
+
+/** The step had nothing to do when it ended, and somebody has said yes to its changes since: nothing is done a second time. */
+function isFirstWork({ instance, context }: StepLoop): boolean {
+  const state = context.recorder.state.steps[instance.id];
+  return (
+    state?.changes.length === 0 &&
+    context.approvals.of(instance.id, instance.step.id).since > (state.endedSeq ?? Infinity)
+  );
+}
+
+async function begunAgain(loop: StepLoop): Promise<'covered'> {
+  await loop.context.recorder.record({ type: 'step.began', step: loop.instance.id, when: true });
+  loop.begunAgain();
   return 'covered';
 }
 
@@ -99,5 +112,10 @@ function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | unde
     return `${planned.title}? The plan that you approved did not show this: ${counted(verdict.changes.length, 'change')}`;
   return verdict.why === 'riskier'
     ? `${planned.title}? ${chosen ? `${chosen.answered.answer.by} chose "${chosen.answered.answer.value}": ${chosen.means}` : 'Only now is it known what that changes'}`
-    : `${planned.title}? It has changed since you approved it: ${counted(verdict.changes.length, 'change')} new or different`;
+    : `${planned.title}? It has changed since you approved it: ${counted(verdict.changes.length, 'change')} new or different. ${deedsOf(
+        verdict.changes,
+      )
+        .slice(0, 2)
+        .map(({ text }) => text)
+        .join('. ')}`;
 }

@@ -36,8 +36,11 @@ function gateOf(planned: PlannedStep, { step }: Instance): Gate | undefined {
  * nobody is asked the same thing twice in a row.
  */
 function asksForBoth(gate: Gate, planned: PlannedStep, { instance, context, regressed }: StepLoop): boolean {
+  if (gate.confirm === undefined) return false;
+  // a step that had nothing to do when it ended does nothing a second time
+  if (regressed) return context.recorder.state.steps[instance.id]?.changes.length === 0;
   const verdict = verdictOn(planned, instance, context);
-  return !verdict.covered && verdict.why === 'riskier' && !regressed && gate.confirm !== undefined;
+  return !verdict.covered && verdict.why === 'riskier';
 }
 
 /** `approves`: a yes also covers what the step plans. False: the run drains. */
