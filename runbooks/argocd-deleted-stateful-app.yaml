@@ -280,7 +280,7 @@ phases:
             ZooKeeper: kubectl -n ${{ params.namespace }} exec zookeeper-0 -- zkCli.sh ls /brokers/topics
             etcd: kubectl -n ${{ params.namespace }} exec etcd-0 -- etcdctl get --prefix --limit 1 /
             Kafka: read ${{ params.recordsUrl }}
-            ZooKeeper came from its backup. What it got after that backup is missing, as the plan said.
+            If ZooKeeper was restored from a backup, it lacks all that was written after that backup.
             In a sandbox no program runs, so there is nothing to read: type done.
       - id: writes
         title: Create Deployment writes, if it is missing
@@ -376,7 +376,7 @@ phases:
           means: there is a setting for it
         gate:
           choose:
-            question: What should happen to the tasks that were missed since the incident start? Only expire asks once more
+            question: What should happen to the tasks that were missed since the incident start? After expire, drctl asks again
             answers:
               expire: They fail. Customers see them as failed.
               run: All of them run now, one after the other.

@@ -60,7 +60,7 @@ export function isOnItsDisk(driver: string | undefined, type: string | undefined
   return LOCAL_SNAPSHOTS.test(driver ?? '') || (driver === 'driver.longhorn.io' && type === 'snap');
 }
 
-/** Their snapshots outlive the disk, or they refuse to delete a disk that has one. */
+/** Drivers that keep a snapshot when its disk is deleted, or refuse that deletion. Nobody has tried this list with the real drivers. */
 const LASTING_SNAPSHOTS = new Set([
   ...['ebs.csi.aws.com', 'ebs.csi.eks.amazonaws.com', 'disk.csi.azure.com', 'pd.csi.storage.gke.io'],
   ...['filestore.csi.storage.gke.io', 'dobs.csi.digitalocean.com', 'diskplugin.csi.alibabacloud.com'],

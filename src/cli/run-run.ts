@@ -225,7 +225,7 @@ async function endAtOnce(chosen: ChosenHost): Promise<void> {
   await chosen.close();
   const next = withPlace('drctl resume');
   process.stderr.write(
-    `STOPPED  A server does not answer.\nThe result of the last changes may not be known.\nContinue, when it answers again:\n${next}\n`,
+    `STOPPED  The run did not end in time. Perhaps a server does not answer.\nThe result of the last changes may not be known.\nCheck your network, then continue:\n${next}\n`,
   );
   process.exit(exitCode('unknown'));
 }

@@ -71,7 +71,7 @@ function played(
       const may = one.may || guess || reaction.may === true;
       const deletes = (reaction.effect ?? 'deletes') === 'deletes' && reaction.data !== 'unknown';
       const before = gone.get(reaction.thing.object);
-      // What surely goes needs no guess. What only may go can also stay, and lose its data in another way.
+      // An object that is surely deleted needs no second reason. One that may be deleted can also stay, and lose its data in another way.
       if (before && (!before.may || reaction.data === undefined)) continue;
       consequences.push(consequenceOf(reaction, { may, guess }, view));
       if (!deletes || before) continue;

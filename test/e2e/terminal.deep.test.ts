@@ -189,7 +189,7 @@ describe.runIf(hasScript)('on a terminal', () => {
     async () => {
       const terminal = new Terminal([...PLAIN, '--yes']);
       await until('a first write', () => place.writes().length > 0);
-      const hanging = await place.fault({}, { delayMs: 60_000 });
+      const hanging = await place.fault({}, { delayMs: 600_000 });
       await sleep(1_000);
       terminal.type('\x03');
       await terminal.sees(/Press it again/);

@@ -51,7 +51,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     if ((!taken || !by) && claim.chosen !== undefined)
       return [
         `${claim.chosen} is chosen, and has no PersistentVolume. Only a step with pv/rebuild makes one`,
-        'make it by hand. Copy that of another member, and give it a new name, this disk, its zone, and no claimRef: kubectl get pv NAME -o yaml',
+        'make it by hand. Copy the PersistentVolume of another member. Change its name, disk and zone, set policy Retain, and remove claimRef: kubectl get pv NAME -o yaml',
         'or add a step with pv/rebuild before this one, and resume with --accept-definition',
       ];
     if (!taken || !by)

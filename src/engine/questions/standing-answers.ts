@@ -49,7 +49,7 @@ export function stands(
   return fresh && (answered.answer.via === 'inbox' || answered.answer.by === operator);
 }
 
-/** A "no" to a step that had changed. It also takes back the earlier yes to the rest of that step, until somebody says yes again. */
+/** A "no" to a step that had changed. After it the earlier yes to that step does not count, until somebody says yes again. */
 export function refusalOf(
   step: string,
   { recorder, approvals }: { readonly recorder: Pick<Recorder, 'state'>; readonly approvals: Approvals },

@@ -24,12 +24,12 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const look = await lookAt(instance, env, context.planning);
     tellNews(look.found, instance.id, context);
     const planned = plannedStepOf(look, context.planning);
-    // what has brought data back, and finds a doubt about it now, is not done: later steps would let users in
+    // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     const isInDoubt = planned.effect === 'blocked' && planned.recovers === true && !look.cannotSee;
     if (!isInDoubt && changesOf(planned).every((change) => isTakenFurther(change, instance.id, context))) continue;
     const why = planned.because === '' ? '' : `: ${planned.because}`;
     const because = `${isInDoubt ? 'a decision' : `${counted(changesOf(planned).length, 'change')} again`}${why}`;
-    // a person who has undone it stays the reason
+    // if a person has undone the step, the journal keeps that as the reason
     if (state.regressed !== UNDONE)
       await context.recorder.record({ type: 'step.regressed', step: instance.id, because });
     context.host.tell({
