@@ -40,6 +40,14 @@ describe('a sync that goes on', () => {
     );
   });
 
+  test('may start it with a first sync, but not with a ConfigMap alone', () => {
+    const spec = { persistentVolumeReclaimPolicy: 'Delete', claimRef: { namespace: 'blog', name: 'x' } };
+    const released = make('v1 PersistentVolume old', { spec, status: { phase: 'Released' } });
+    const [first, plain] = [unfreezing(), unfreezing(listed('ConfigMap', 'settings'))];
+    expect(after([first.frozen, released], first.change)).toEqual(['PersistentVolume old: unknown, maybe']);
+    expect(after([plain.frozen, released], plain.change)).toEqual([]);
+  });
+
   test('writes the policy of a kept snapshot back from Git', () => {
     const content = make('snapshot.storage.k8s.io/v1 VolumeSnapshotContent imported', {
       spec: { deletionPolicy: 'Retain' },
@@ -74,6 +82,16 @@ test.each([
   const spec = { maxReplicas: 1, scaleTargetRef: { apiVersion: database.apiVersion, kind: 'Cluster', name: 'orders' } };
   const scaling = applying(make('autoscaling/v2 HorizontalPodAutoscaler shop/orders', { spec }), true);
   expect(after([database, ...claimed('orders-2', policy, { owners: [database] })], scaling)).toEqual(found);
+});
+
+test('an autoscaler of a custom workload may take a pod away, and the claim that it owns', () => {
+  const rollout = make('argoproj.io/v1alpha1 Rollout shop/web');
+  const pod = make('v1 Pod shop/web-1', { owners: [rollout] });
+  const spec = { maxReplicas: 1, scaleTargetRef: { apiVersion: rollout.apiVersion, kind: 'Rollout', name: 'web' } };
+  const scaling = applying(make('autoscaling/v2 HorizontalPodAutoscaler shop/web', { spec }), true);
+  expect(after([rollout, pod, ...claimed('work', 'Delete', { owners: [pod] })], scaling)).toContain(
+    'PersistentVolumeClaim shop/work: lost, maybe',
+  );
 });
 
 test.each([

@@ -10,7 +10,7 @@ const ENTRANCE = /^(?:Ingress|(?:HTTP|GRPC|TCP|TLS|UDP)?Route|IngressRoute(?:TCP
 
 /** Words that stand for many kinds. */
 const GROUPS = new Map<string, (object: KubeObject) => boolean>([
-  ['CustomResource', isCustom],
+  ['CustomResource', hasDefinition],
   ['Stateless', ({ apiVersion, kind }) => STATELESS.has(kind) || groupOf(apiVersion) === 'serving.knative.dev'],
   ['Entrance', ({ kind }) => ENTRANCE.test(kind)],
 ]);
@@ -21,8 +21,8 @@ export function isNamed(object: KubeObject, names: readonly string[]): boolean {
   return names.some((name) => [kind, `${kind}/${metadata.name}`].includes(name) || GROUPS.get(name)?.(object) === true);
 }
 
-/** Projects beside Kubernetes have groups that end with `x-k8s.io`. */
-function isCustom({ apiVersion }: KubeObject): boolean {
+/** Whether a CustomResourceDefinition makes its kind. Projects beside Kubernetes have groups that end with `x-k8s.io`. */
+function hasDefinition({ apiVersion }: KubeObject): boolean {
   const group = groupOf(apiVersion);
   return group.includes('.') && !/(?:^|\.)k8s\.io$/.test(group);
 }

@@ -25,27 +25,16 @@ export const autoscaler: ConsequenceRule = {
     if (!is || !(isKind(is, 'autoscaling', 'HorizontalPodAutoscaler') || isKind(is, 'keda.sh', 'ScaledObject')))
       return [];
     const aim = aimOf(is);
-    if (isCustom(aim.object.apiVersion, aim.object.kind))
-      return was && isDeepStrictEqual(rulesOf(was), rulesOf(is))
-        ? []
-        : scaledByOperator(view.find(aim) ?? aim, is, view);
+    const isAsBefore = was !== undefined && isDeepStrictEqual(rulesOf(was), rulesOf(is));
+    if (!isKind(aim, 'apps', 'StatefulSet')) return isAsBefore ? [] : withFewerPods(view.find(aim) ?? aim, is, view);
     const set = view.find(aim);
-    if (!set) return [];
-    if (!isKind(set, 'apps', 'StatefulSet'))
-      return was && isDeepStrictEqual(rulesOf(was), rulesOf(is))
-        ? []
-        : podsOf(set, view).map((thing) => ({
-            thing,
-            through: `${nameOf(is)} may take it away, as a pod of ${nameOf(set)}`,
-            may: true as const,
-          }));
-    if (!deletesWhenScaled(set)) return [];
+    if (!set || !deletesWhenScaled(set)) return [];
     const [least, most] = rangeOf(is);
     const before = was && rangeOf(was)[0];
     const through = `${nameOf(is)} takes members of ${nameOf(set)} away, which deletes their claims (whenScaled: Delete)`;
     const surely = claimsOutside(set, Math.min(most, membersOf(set)), view).map((thing) => ({ thing, through }));
     const perhaps = before === undefined || least < before || isFreed(was, is) ? claimsOutside(set, least, view) : [];
-    if (surely.length + perhaps.length > 0 || (was && isDeepStrictEqual(rulesOf(was), rulesOf(is))))
+    if (surely.length + perhaps.length > 0 || isAsBefore)
       return [...surely, ...perhaps.map((thing) => ({ thing, through, may: true as const }))];
     // by other measures it may want fewer members than now
     return claimsOutside(set, least, view).map((thing) => ({
@@ -56,6 +45,14 @@ export const autoscaler: ConsequenceRule = {
     }));
   },
 };
+
+/** Any pod of the workload may go, and with it the claims that it owns. */
+function withFewerPods(workload: Thing, by: Thing, view: ClusterView): Reaction[] {
+  const through = `${nameOf(by)} may take it away, as a pod of ${nameOf(workload)}`;
+  const pods = podsOf(workload, view).map((thing) => ({ thing, through, may: true as const }));
+  const { apiVersion, kind } = workload.object;
+  return isCustom(apiVersion, kind) ? [...pods, ...scaledByOperator(workload, by, view)] : pods;
+}
 
 /** As if somebody wrote another number of members into the resource. */
 function scaledByOperator(resource: Thing, by: Thing, view: ClusterView): Reaction[] {

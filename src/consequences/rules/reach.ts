@@ -43,12 +43,13 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
 
 const PROGRAMS = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'CustomResourceDefinition']);
 
-/** Then it may start the program, or make the definition, that a deletion anywhere waits for. What a chart makes is not listed. */
+/** Then it may start the program, or make the definition, that a deletion anywhere waits for. What a chart makes is not listed, nor what a first sync makes. */
 function deploysPrograms(one: Thing): boolean {
   const kinds = isKind(one, KUSTOMIZE, 'Kustomization')
     ? inventoryOf(one).map(({ object }) => object.kind)
     : listAt(one.object, 'status', 'resources').map((each) => textAt(each, 'kind') ?? '');
-  return one.object.kind === 'HelmRelease' || kinds.some((kind) => PROGRAMS.has(kind));
+  const isUnlisted = kinds.length === 0 && (isFluxDeployer(one) || isKind(one, ARGO, 'Application'));
+  return isUnlisted || kinds.some((kind) => PROGRAMS.has(kind));
 }
 
 const DEPLOYERS = new Set(['Application', 'ApplicationSet', 'Kustomization', 'HelmRelease']);
