@@ -4,3 +4,13 @@ import type { Owner } from './manifest.ts';
 export function isManaged(owner: Owner | undefined): owner is Owner {
   return owner !== undefined && owner.tool !== 'kustomize';
 }
+
+/** A ResourceSet of the Flux Operator has no switch for pruning, and marks of its own. */
+export function isResourceSet(label: string): boolean {
+  return label.startsWith('ResourceSet ');
+}
+
+/** The prefix of the marks by which an object tells this owner of Flux to keep it. */
+export function fluxMarksOf({ label }: Owner): string {
+  return isResourceSet(label) ? 'fluxcd.controlplane.io' : 'kustomize.toolkit.fluxcd.io';
+}

@@ -11,7 +11,7 @@ import { isPutAway } from './apart.ts';
 import { fluxCascades } from './deployments.ts';
 import { hasPlainName, isArgoObject } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
-import { isManaged } from './managed.ts';
+import { fluxMarksOf, isManaged } from './managed.ts';
 import { isTrue, textOf } from './spelled.ts';
 
 /** What an object says against being deleted. */
@@ -117,8 +117,8 @@ export function syncOptionsOf(value: unknown): string[] {
  * Flux deletes nothing that says `disabled` in an annotation or a label (kustomize-controller, "Garbage collection"). A ResourceSet has a word of
  * its own for it.
  */
-function fluxGuardIn(marks: readonly unknown[], { label }: Owner): Guard | undefined {
-  const group = label.startsWith('ResourceSet ') ? 'fluxcd.controlplane.io' : 'kustomize.toolkit.fluxcd.io';
+function fluxGuardIn(marks: readonly unknown[], owner: Owner): Guard | undefined {
+  const group = fluxMarksOf(owner);
   const isDisabled = (word: string): boolean =>
     marks.some((one) => isJsonObject(one) && textOf(one[`${group}/${word}`])?.toLowerCase() === 'disabled');
   if (isDisabled('prune')) return 'prune: disabled';

@@ -4,6 +4,7 @@ import { isKeptToRead } from './apart.ts';
 import { labelOf } from './deployments.ts';
 import { homeOf, manifestOf } from './identity.ts';
 import { listed } from './listed.ts';
+import { isResourceSet } from './managed.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { guardsIn } from './settings.ts';
 import { mapOf, mapsAt, textOf } from './spelled.ts';
@@ -89,7 +90,7 @@ function inputsOf(set: Manifest): JsonObject[] {
 /** A ResourceSet deletes what it no longer makes, and everything when it is deleted itself. */
 export function ownerOfMade(one: Manifest, around: Owner | undefined): Owner | undefined {
   // an example that nobody deploys owns nothing
-  if (!one.madeBy?.startsWith('ResourceSet ') || (!around && isKeptToRead(one.file))) return around;
+  if (one.madeBy === undefined || !isResourceSet(one.madeBy) || (!around && isKeptToRead(one.file))) return around;
   const { server = '', home = homeOf(one), cluster, given } = around ?? {};
   return {
     label: one.madeBy,

@@ -43,7 +43,10 @@ export interface RedirectedApplication extends Move {
   readonly isStuck?: boolean;
 }
 
-export type HandedOver = Handover & Pruned;
+export interface HandedOver extends Handover, Pruned {
+  /** The new owner cannot sync, so it does not take the object over in time. */
+  readonly isToStuck: boolean;
+}
 
 /** What becomes of a cluster when the later side is synced. */
 export interface ManifestChanges {
@@ -140,8 +143,9 @@ async function judgedChanges(
     .filter(({ from }) => !stuck.has(from.label))
     .map((one): HandedOver => {
       const { manifest, from, to, isOwnerDeleted } = one;
-      const because = `it goes to ${to.label}, and ${from.label} can delete it first`;
-      return { ...one, ...prunedOf(manifest, values.get(manifest), because, isOwnerDeleted) };
+      const isToStuck = stuck.has(to.label);
+      const because = `it goes to ${to.label}, ${isToStuck ? 'which cannot sync' : `and ${from.label} can delete it first`}`;
+      return { ...one, isToStuck, ...prunedOf(manifest, values.get(manifest), because, isOwnerDeleted) };
     });
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
@@ -278,8 +282,10 @@ function changedDefinitions(before: readonly Defined[], after: readonly Defined[
     some.filter(({ target }) => others.every((other) => redirectionOf(target, other.target) !== undefined));
   const [gone, added] = [without(before, after), without(after, before)];
   if (gone.length + added.length === 0) return [];
-  const olds = gone.length > 0 ? gone : nearestTo(added, before);
+  const olds = gone.length > 0 ? gone : nearestTo(added, before).slice(0, 1);
   const news = added.length > 0 ? added : nearestTo(gone, after);
+  // which of several old definitions takes its place is not known; what it deployed is listed as gone
+  if (added.length === 0 && news.length > 1) return [];
   return olds.flatMap((old) =>
     news.flatMap((now) => {
       const redirection = redirectionOf(old.target, now.target);
@@ -288,12 +294,13 @@ function changedDefinitions(before: readonly Defined[], after: readonly Defined[
   );
 }
 
-/** The definition whose folder has most in common with that of the changed one: others may be of other environments. */
+/** The definitions whose folders have most in common with that of the changed one: others may be of other environments. */
 function nearestTo([changed]: readonly Defined[], all: readonly Defined[]): readonly Defined[] {
   const folders = foldersAround(changed?.one.file ?? '.');
   const shared = ({ one }: Defined): number =>
     foldersAround(one.file).filter((folder) => folders.includes(folder)).length;
-  return all.toSorted((a, b) => shared(b) - shared(a)).slice(0, 1);
+  const most = Math.max(...all.map(shared));
+  return all.filter((one) => shared(one) === most);
 }
 
 function targetOf(value: unknown): ApplicationTarget {

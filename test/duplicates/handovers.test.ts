@@ -112,6 +112,13 @@ describe('an object that goes from one owner to another', () => {
     expect(lines.join(' ')).toContain('PersistentVolumeClaim influxdb/data goes from');
     expect(lines.join(' ')).toContain(mark);
   });
+
+  it('is deleted for sure where the new owner cannot sync', async () => {
+    const broken = { 'b/kustomization.yaml': 'resources: [c.yaml, y.yaml, missing.yaml]' };
+    const changes = await changesOf({ ...argo, 'a/c.yaml': claim }, { ...argo, ...broken, 'b/c.yaml': claim });
+    const [lines = []] = handoverLines(changes?.handedOver ?? [], 2000, { bold: (text: string) => text } as never);
+    expect(lines.join(' ')).toContain('it deletes it. Application argocd/b cannot sync');
+  });
 });
 
 describe('what is deleted with an object', () => {
@@ -120,4 +127,12 @@ describe('what is deleted with an object', () => {
     const changes = await changesOf({ ...argo, 'a/c.yaml': set }, { ...argo, 'b/c.yaml': set });
     expect(changes?.pruned.map(({ takes }) => takes)).toEqual([expect.stringContaining('its claims')]);
   });
+});
+
+it('does not guess which of two unchanged definitions replaces one that is gone', async () => {
+  const others = { ...rest, 'dev.yaml': application('root', 'a'), 'prd.yaml': application('root', 'b') };
+  const old = { 'old/root.yaml': application('root', 'c'), 'c/claim.yaml': claim };
+  const changes = await changesOf({ ...others, ...old }, { ...others, 'c/claim.yaml': claim });
+  expect(changes?.applications).toEqual([]);
+  expect(changes?.pruned.map(({ manifest: { name } }) => name)).toContain('data');
 });

@@ -1,5 +1,6 @@
 import { listed } from '../../duplicates/listed.ts';
-import type { Manifest, Owner } from '../../duplicates/manifest.ts';
+import { fluxMarksOf, isResourceSet } from '../../duplicates/managed.ts';
+import type { Manifest } from '../../duplicates/manifest.ts';
 import type { HandedOver } from '../../operations/manifest-changes.ts';
 import { wrapped } from './layout.ts';
 import type { Paint } from './paint.ts';
@@ -29,10 +30,12 @@ export function handoverLines(handovers: readonly HandedOver[], width: number, p
     });
 }
 
-function dangerOf({ from, to, isOwnerDeleted }: HandedOver, count: number, isData: boolean): string {
+function dangerOf({ from, to, isOwnerDeleted, isToStuck }: HandedOver, count: number, isData: boolean): string {
   const [them, are] = count === 1 ? ['it', 'it is'] : ['them', 'they are'];
   const again = `then ${are} made again${isData ? ', without the data' : ''}.`;
-  const acts = isOwnerDeleted ? 'is deleted' : isSet(from) ? 'syncs or is deleted' : 'syncs with prune';
+  const acts = isOwnerDeleted ? 'is deleted' : isResourceSet(from.label) ? 'syncs or is deleted' : 'syncs with prune';
+  if (isToStuck)
+    return `When ${from.label} ${acts}, it deletes ${them}. ${to.label} cannot sync, and does not make ${them} again until that is mended.`;
   // neither takes the mark of the other tool away
   if (from.tool !== to.tool) return `When ${from.label} ${acts}, it deletes ${them}; ${again}`;
   return `If ${from.label} ${acts} before ${to.label} has synced, it deletes ${them}; ${again}`;
@@ -42,16 +45,10 @@ function dangerOf({ from, to, isOwnerDeleted }: HandedOver, count: number, isDat
 function remedyOf({ from, isOwnerDeleted }: HandedOver, count: number): string {
   const word = isOwnerDeleted ? 'Delete' : 'Prune';
   const mark =
-    from.tool === 'flux'
-      ? `${isSet(from) ? 'fluxcd.controlplane.io' : 'kustomize.toolkit.fluxcd.io'}/prune: disabled`
-      : `argocd.argoproj.io/sync-options: ${word}=false`;
-  const other = isOwnerDeleted || isSet(from) ? '' : ` Or switch pruning of ${from.label} off until then.`;
+    from.tool === 'flux' ? `${fluxMarksOf(from)}/prune: disabled` : `argocd.argoproj.io/sync-options: ${word}=false`;
+  const other =
+    isOwnerDeleted || isResourceSet(from.label) ? '' : ` Or switch pruning of ${from.label} off until then.`;
   return `To keep ${count === 1 ? 'it' : 'them'}, first sync a change that adds the annotation ${mark}, and remove that when both have synced.${other}`;
-}
-
-/** It has no switch for pruning, and a mark of its own. */
-function isSet({ label }: Owner): boolean {
-  return label.startsWith('ResourceSet ');
 }
 
 function labelOf({ kind, namespace, name }: Manifest): string {
