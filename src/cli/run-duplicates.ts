@@ -79,10 +79,10 @@ function toAgreeIn({
   unaccounted,
   stayers,
   templates,
-  unfetched,
+  unread,
   mended,
   waiting,
 }: NonNullable<DuplicatesReport['changes']>): number {
   const deleted = pruned.filter(({ guard }) => guard === undefined);
-  return [moved, applications, deleted, unaccounted, stayers, templates, unfetched, mended, waiting].flat().length;
+  return [moved, applications, deleted, unaccounted, stayers, templates, unread, mended, waiting].flat().length;
 }

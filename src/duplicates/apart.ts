@@ -7,6 +7,7 @@ import { labelOf } from './deployments.ts';
 import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
 import type { Manifest } from './manifest.ts';
+import { oldBootstrapAmong } from './old-bootstrap.ts';
 import { isManaged } from './managed.ts';
 import { sourceOf } from './rivals.ts';
 
@@ -52,6 +53,7 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
     ),
   );
   const ownerOf = ownersAmong(manifests);
+  const whyOldBootstrap = oldBootstrapAmong(manifests);
   const alikeByName = alikeAmong(collisions.filter((one) => one.manifests.every(({ owner }) => !isManaged(owner))));
   const whyItself = (collision: Collision): string | undefined => {
     if (isArgoObject(collision) && /[A-Z_]/.test(collision.name) && collision.manifests.every(({ owner }) => !owner))
@@ -103,6 +105,7 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
   };
   return (collision) =>
     whyItself(collision) ??
+    whyOldBootstrap(collision.manifests) ??
     leftOutAbove(collision.manifests.map((one) => firstOwnerOf(one, ownerOf))) ??
     whyOwners(collision, stepsAbove(collision.manifests, ownerOf), alikeByName) ??
     oneForEachCluster(collision.manifests.map((one) => firstOwnerOf(one, ownerOf)));
@@ -245,12 +248,16 @@ export function environmentsOf(manifests: readonly Manifest[]): readonly string[
 
 /** Whether its folder says that it is kept, and not applied. */
 export function isPutAway({ file, deploys }: Manifest): boolean {
-  return deploys ? PUT_AWAY.test(file) : isKeptToRead(file);
+  return deploys ? isArchived(file) : isKeptToRead(file);
+}
+
+export function isArchived(file: string): boolean {
+  return PUT_AWAY.test(file);
 }
 
 /** In an archive, or among examples and tests. */
 export function isKeptToRead(file: string): boolean {
-  return PUT_AWAY.test(file) || TO_READ.test(file);
+  return isArchived(file) || TO_READ.test(file);
 }
 
 /** Two kustomizations that nobody in the input deploys. */

@@ -2,7 +2,7 @@ import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, CASCADING } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
-import { filledWith, generatedBy, type Parameters, type Searched } from './generators.ts';
+import { filledWith, generatedByAll, type Parameters, type Searched } from './generators.ts';
 import type { Manifest } from './manifest.ts';
 import { mergedWith } from './merge.ts';
 import { parseText } from './parse.ts';
@@ -21,7 +21,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
   const generators = isJsonObject(spec) && Array.isArray(spec['generators']) ? spec['generators'] : [];
   if (!isJsonObject(template)) return { applications: [] };
   const patch = (isJsonObject(spec) ? textOf(spec['templatePatch']) : undefined) ?? '';
-  const generated = generators.map((one) => generatedBy(one, searched));
+  const generated = generatedByAll(generators, searched);
   const applications = generated.flatMap(({ parameters, notSeen }) =>
     // a list that is not in the input may have a single member: a name without a parameter is then as it should be
     parameters.map((one) => ({ ...madeOf(template, patch, one), isOneOfMany: notSeen.length > 0 })),

@@ -35,7 +35,8 @@ export function compare(values: readonly unknown[]): Comparison {
       return;
     }
     const [first] = at;
-    if (at.every((one) => one === first)) return;
+    // Flux takes the notes of SOPS away when it decrypts
+    if (path === 'sops' || at.every((one) => one === first)) return;
     if (at.every(isPlainMap))
       for (const key of new Set(at.flatMap(Object.keys))) {
         const members = at.map((one) => (Object.hasOwn(one, key) ? one[key] : undefined));

@@ -10,7 +10,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
     ...['kubeConfig', 'patches', 'images', 'ignoreMissingComponents', 'commonMetadata', 'deletionPolicy', 'suspend'],
     'force',
   ],
-  'GitRepository.source.toolkit.fluxcd.io': ['url', 'ref'],
+  'GitRepository.source.toolkit.fluxcd.io': ['url', 'ref', 'ignore', 'sparseCheckout', 'include'],
   'ArtifactGenerator.source.extensions.fluxcd.io': ['sources', 'artifacts'],
   'ResourceSet.fluxcd.controlplane.io': ['inputs', 'inputsFrom', 'resources', 'resourcesTemplate', 'commonMetadata'],
   'FluxInstance.fluxcd.controlplane.io': ['sync'],
@@ -19,7 +19,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
 const KINDS = new Set(Object.keys(FIELDS).map((name) => name.split('.')[0]));
 
 /** Settings of a chart can be long, and say nothing of a place. */
-const LONG = new Set(['values', 'valuesObject', 'parameters', 'fileParameters', 'plugin']);
+const LONG = new Set(['values', 'valuesObject', 'parameters', 'fileParameters']);
 
 /** What a HelmRelease of Flux says of the chart that it installs, and where. */
 export function installingPart(

@@ -26,6 +26,8 @@ export interface Deployment {
   readonly reads: (file: string) => boolean;
   /** Argo CD takes a folder with a `Chart.yaml` for a chart, unless the source says `directory`. */
   readonly findsCharts?: true;
+  /** The settings of programs that Argo CD runs in the folder, and drctl does not. */
+  readonly programs?: { readonly plugin: Json | undefined; readonly jsonnet: JsonObject };
   /** For `${NAME}` in manifests; undefined where nothing is filled in. */
   readonly variables?: JsonObject;
   readonly variablesFrom?: readonly VariableSource[];
@@ -106,6 +108,7 @@ function ofApplication(one: Manifest): Deployment[] {
       fields: {},
       namespace: destination.namespace || undefined,
       recurses: isTrue(directory['recurse']),
+      programs: { plugin: source['plugin'] ?? undefined, jsonnet: mapOf(directory['jsonnet']) },
       ...(source['directory'] === undefined && { findsCharts: true }),
       reads: chosen(textOf(directory['include']) ?? '', textOf(directory['exclude']) ?? ''),
     };

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
-import { isTrue, mapsAt, textOf } from './spelled.ts';
+import { isTrue, mapOf, mapsAt, textOf } from './spelled.ts';
 
 /** What one Application of an ApplicationSet is made with. */
 export type Parameters = JsonObject;
@@ -27,11 +27,21 @@ export interface Searched {
 
 const MOST_PARAMETERS = 10_000;
 
+/** The generators of one set. Where one finds files in a repository, that is this repository: another one that finds none there is empty. */
+export function generatedByAll(generators: readonly Json[], searched: Searched): Generated[] {
+  const all = generators.map((one) => {
+    const git = mapOf(mapOf(one)['git']);
+    return { url: git['files'] && textOf(git['repoURL']), generated: generatedBy(one, searched) };
+  });
+  const here = new Set(all.flatMap(({ url, generated }) => (url && generated.notSeen.length === 0 ? [url] : [])));
+  return all.flatMap(({ url, generated }) => (url && here.has(url) && generated.notSeen.length > 0 ? [] : [generated]));
+}
+
 /**
  * The parameters of a generator (argo-cd `docs/operator-manual/applicationset/Generators.md`). One whose list is not in the
  * input gives a single set with no more than its own `values`: a name that needs nothing else is known all the same.
  */
-export function generatedBy(generator: Json, searched: Searched): Generated {
+function generatedBy(generator: Json, searched: Searched): Generated {
   if (!isJsonObject(generator)) return { parameters: [], notSeen: [] };
   const known = parametersOf(generator, searched);
   if (!known) {

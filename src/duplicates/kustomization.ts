@@ -123,7 +123,11 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
     generated,
     missing: [],
     makes: GENERATORS.reduce((sum, field) => sum + listOf(value[field]).length, 0),
-    fetches: [...[...remote, ...remoteComponents].map(withoutVersion), ...chartsOf(value)],
+    fetches: [
+      ...[...remote, ...remoteComponents].map(withoutVersion),
+      ...chartsOf(value),
+      ...textsOf(value['generators']).map((path) => `generator ${basename(path)}`),
+    ],
     notSeen: [
       ...[...remote, ...remoteComponents, ...remotePatches].map((url) => `${url} is not in the input`),
       ...OTHER_TOOLS.filter((field) => listOf(value[field]).length > 0).map(

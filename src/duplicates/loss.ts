@@ -92,7 +92,7 @@ export function isRefused({ manifests, byOpenNamespace, kind }: Collision): bool
   // what an ApplicationSet makes, no kustomization holds
   if (kind === RELEASE || manifests.some(isOfSet)) return false;
   const isBuilt = isOfOne(manifests) && manifests.every(({ owner }) => owner?.tool === 'kustomize' || owner?.builds);
-  const ids = new Set(manifests.map(({ apiVersion, namespace }) => `${apiVersion} ${namespace}`));
+  const ids = new Set(manifests.map(({ apiVersion, namespace, unfilled }) => `${apiVersion} ${namespace} ${unfilled}`));
   return isBuilt && !byOpenNamespace && ids.size === 1;
 }
 

@@ -81,6 +81,8 @@ export interface Manifest extends TextSource {
   readonly given?: Given;
   /** Its name or namespace has a variable, which a ConfigMap may give (variables.ts). */
   readonly awaits?: Awaited;
+  /** Namespace and name as kustomize sees them, where Flux fills in a variable afterwards. */
+  readonly unfilled?: string;
   /** Of a template: it may be left out, or made several times. */
   readonly isConditional?: true;
   /** A Helm release of a chart that makes Applications: its values may name them, and send them to other clusters. */

@@ -72,14 +72,15 @@ export function partsOf({
   const objects = [...byFile.keys()].filter((file) => !parts.has(file) || !used.has(file));
   const others = [...files, ...kustomizations.map((one) => one.file)];
   const layout = layoutOf(objects, others, [...given, ...artifactTops(manifests, others)], isKustomization);
+  const folders = { layout, isChart, isKustomization };
   const notSeen = notSeenIn(kustomizations);
   const made = new Map<Manifest, readonly Manifest[]>();
   const withMade = (one: Manifest): readonly Manifest[] => {
     if (!isSet(one)) return [one];
     const known = made.get(one);
     if (known) return known;
-    const folders = (pattern: string): string[] => layout.find(pattern).map((folder) => inRepository(folder, pattern));
-    const { objects, notSeen: reason } = madeBy(one, { folders, files: parameterFiles });
+    const matching = (pattern: string): string[] => layout.find(pattern).map((folder) => inRepository(folder, pattern));
+    const { objects, notSeen: reason } = madeBy(one, { folders: matching, files: parameterFiles });
     if (reason !== undefined) notSeen.set(`${one.file}\0${reason}`, { file: one.file, line: one.line, reason });
     const all = [one, ...objects.flatMap(withMade)];
     made.set(one, all);
@@ -93,12 +94,10 @@ export function partsOf({
   };
   const isLeftOut = leftOutAmong(byFolder, given);
   return {
-    layout,
+    ...folders,
     tops: [...plain, ...rootsOf(kustomizations, byFolder, used)].filter(
       (path) => !followed.has(byFolder.get(path)?.file ?? path),
     ),
-    isKustomization,
-    isChart,
     objectsOf,
     appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
     builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder, listed) : undefined),
@@ -112,7 +111,7 @@ export function partsOf({
       );
       const changes = components.length + settings.length + patches.length + Object.keys(deployment.naming).length;
       if (own && changes === 0) return objectsOf(folder);
-      const base = own ?? { ...EMPTY, folder, resources: readBy(deployment, folder, { layout, isChart }) };
+      const base = own ?? { ...EMPTY, folder, resources: readBy(deployment, folder, folders) };
       const naming = { ...base.naming, ...deployment.naming };
       return kustomize
         .build({
@@ -235,13 +234,20 @@ function isBeside(path: string, folder: string, byFolder: ReadonlyMap<string, Ku
 function readBy(
   { owner, recurses, reads, findsCharts }: Deployment,
   folder: string,
-  { layout, isChart }: Pick<Parts, 'layout' | 'isChart'>,
+  { layout, isChart, isKustomization }: Pick<Parts, 'layout' | 'isChart' | 'isKustomization'>,
 ): string[] {
   // Helm reads no manifest that lies beside `Chart.yaml`
   if (findsCharts && isChart(folder)) return [];
   const all = recurses ? layout.below(folder, owner.tool === 'argocd') : layout.filesIn(folder);
-  return all.filter((path) => reads(folder === '.' ? path : path.slice(folder.length + 1)));
+  return all
+    .filter((path) => isKustomization(path) || (owner.tool === 'flux' ? FLUX_READS : ARGOCD_READS).test(path))
+    .filter((path) => reads(folder === '.' ? path : path.slice(folder.length + 1)));
 }
+
+/** fluxcd/pkg, `kustomize_generator.go`: Flux passes JSON by. */
+const FLUX_READS = /\.ya?ml$/;
+/** argo-cd, `reposerver/repository`, `manifestFile`. */
+const ARGOCD_READS = /\.(?:ya?ml|json)$/;
 
 export function coveredBy(deployment: Deployment, parts: Parts): string[] {
   return parts.layout.find(deployment.path).flatMap((folder) => readIn(deployment, folder, parts));

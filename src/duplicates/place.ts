@@ -25,6 +25,7 @@ import { repositoriesIn } from './repositories.ts';
 import { ownerOfMade } from './resource-sets.ts';
 import { takenUpTwice, type Built } from './taken-up.ts';
 import { switchedOffAmong, type SwitchedOff } from './switched-off.ts';
+import { unreadIn, type Reading, type Unread } from './unread.ts';
 import { awaitedBy } from './variables.ts';
 
 export interface Placement {
@@ -34,6 +35,7 @@ export interface Placement {
   readonly leftOut: readonly Manifest[];
   readonly problems: readonly NotRead[];
   readonly notSeen: readonly NotRead[];
+  readonly unread: readonly Unread[];
   /** Owners and repositories (`readFrom`) of which a folder cannot be built. */
   readonly stuck: ReadonlySet<string>;
   /** Those in whose folder the input has no manifest: it is not there, or has none. */
@@ -47,6 +49,15 @@ export function readFrom({ owner, repository }: Deployment): string {
   return `${owner.label}\0${repository}`;
 }
 
+const AS_WRITTEN = {
+  problems: [],
+  notSeen: [],
+  unread: [],
+  stuck: new Set<string>(),
+  idle: [],
+  whyTwice: () => undefined,
+};
+
 /**
  * Who deploys which folder where. Applications and Flux Kustomizations are followed from the objects that nobody else deploys;
  * what none of them reaches is applied as it is, kustomizations by what they build.
@@ -55,18 +66,14 @@ export function place(all: Written): Placement {
   const { written, leftOut } = withoutCopies(all, deployedIn);
   const { manifests, kustomizations } = written;
   if (kustomizations.length === 0 && !manifests.some((one) => one.deploys))
-    return { manifests, leftOut, problems: [], notSeen: [], stuck: new Set(), idle: [], whyTwice: () => undefined };
+    return { ...AS_WRITTEN, manifests, leftOut };
   const parts = partsOf(written);
   const found = deployersIn(parts);
   const { isHere, notSeen } = repositoriesIn(found, manifests, parts.layout, written.around);
   const covered = coveredIn(found, parts, isHere);
   const switchedOff = switchedOffIn(found, parts, covered, isHere, kustomizations);
   const placed: Manifest[] = [];
-  const clusters = clustersIn(found, parts, isHere);
-  const inCluster = (one: Manifest): Manifest => {
-    const cluster = clusters.find((folder) => one.file.startsWith(`${folder}/`));
-    return cluster === undefined ? one : { ...one, cluster };
-  };
+  const inCluster = withCluster(clustersIn(found, parts, isHere));
   const queue: Arrival[] = parts.tops
     .filter((top) => !covered.has(top))
     .map((top) => ({
@@ -81,12 +88,15 @@ export function place(all: Written): Placement {
   const stuck = new Set<string>();
   const idle: Deployment[] = [];
   const missing = missingAmong(kustomizations);
-  const built = new Map<string, Built[]>();
+  const readings: Reading[] = [];
   const deploy = (one: Manifest): void => {
     reached.add(wayOf(one));
     for (const deployment of deploymentsOf(one)) {
       if (parts.layout.find(deployment.path).length === 0) idle.push(deployment);
-      if (!isHere(deployment)) continue;
+      if (!isHere(deployment)) {
+        readings.push({ by: one.file, deployment });
+        continue;
+      }
       const { label, server, home: at } = deployment.owner;
       const key = [label, server, at, deployment.path, one.file, one.ordinal].join('\0');
       if (begun.has(key)) continue;
@@ -94,8 +104,7 @@ export function place(all: Written): Placement {
       for (const { folder, owner } of meantBy(deployment, parts)) {
         if (missing.isRefused(one, deployment, folder, readIn(deployment, folder, parts)))
           stuck.add(readFrom(deployment));
-        const known = built.get(owner.label) ?? [];
-        built.set(owner.label, [...known, { by: one.file, folder, components: componentsOf(deployment, folder) }]);
+        readings.push({ by: one.file, deployment: { ...deployment, owner }, folder });
         const builds = owner.tool === 'flux' || parts.isKustomization(folder);
         const objects = parts.build(deployment, folder).filter(({ isSkipped }) => builds || !isSkipped);
         queue.push({ objects, owner: { ...owner, builds }, deployment });
@@ -122,15 +131,25 @@ export function place(all: Written): Placement {
     const isPlaced = placed.slice(known).some((other) => idOf(other) === idOf(one));
     if (isArgoObject(one) && !isPlaced) placed.push(inCluster(one));
   }
+  const { unread, notSeen: unreadNamed } = unreadIn(readings, placed, written, parts);
   return {
     manifests: placed,
+    unread,
     leftOut,
     stuck,
     idle,
     whyTwice: (one) =>
-      takenUpTwice(one, builtBy(one, built), new Map(kustomizations.map((each) => [each.folder, each]))),
+      takenUpTwice(one, builtBy(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
     problems: parts.problems(),
-    notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen],
+    notSeen: [...notSeen, ...missing.notSeen(), ...unreadNamed, ...parts.notSeen(), ...switchedOff.notSeen],
+  };
+}
+
+/** Gives an object the one of these folders in which it lies. */
+function withCluster(folders: readonly string[]): (one: Manifest) => Manifest {
+  return (one) => {
+    const cluster = folders.find((folder) => one.file.startsWith(`${folder}/`));
+    return cluster === undefined ? one : { ...one, cluster };
   };
 }
 
@@ -143,9 +162,14 @@ function wayOf(one: Manifest): string {
   return [idOf(one), ...(isArgoObject(one) ? [] : deploymentsOf(one).map(({ path }) => path))].join('\0');
 }
 
-function builtBy({ owner }: Manifest, built: ReadonlyMap<string, Built[]>): readonly Built[] {
-  if (owner?.tool !== 'kustomize') return built.get(owner?.label ?? '') ?? [];
-  return [{ by: '', folder: owner.label.replace('kustomization ', ''), components: [] }];
+function builtBy({ owner }: Manifest, readings: readonly Reading[]): readonly Built[] {
+  if (owner?.tool === 'kustomize')
+    return [{ by: '', folder: owner.label.replace('kustomization ', ''), components: [] }];
+  return readings.flatMap(({ by, deployment, folder }) =>
+    folder !== undefined && deployment.owner.label === owner?.label
+      ? [{ by, folder, components: componentsOf(deployment, folder) }]
+      : [],
+  );
 }
 
 const MAX_DISTANCE = 1000;
@@ -279,6 +303,7 @@ function arrived(written: Manifest, { owner: around, deployment }: Arrival): Man
     name: filledIn(object.name, variables),
     namespace: namespace && filledIn(namespace, variables),
     owner,
+    ...(`${namespace}/${object.name}`.includes('${') && { unfilled: `${namespace}/${object.name}` }),
     ...awaitedBy(object, deployment),
     ...(object.installs && { installs: filledWithin(object.installs, variables) }),
     ...(object.deploys && {

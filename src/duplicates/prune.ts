@@ -154,12 +154,18 @@ export function takenFrom({ kind, group }: Pick<Manifest, 'kind' | 'group'>): st
   if (kind === RELEASE) return 'everything that its chart made';
   if (DATABASE.test(kind) && group.includes('.') && !group.endsWith('k8s.io'))
     return 'its volumes (as most operators do)';
+  if (STORAGE.test(kind) && group.includes('.') && !/(?:^|\.)(?:k8s|fluxcd)\.io$/.test(group))
+    return 'the data that it stands for, unless its operator keeps that';
   return TAKEN.get(`${kind}.${group}`);
 }
 
 /** `Cluster` of CloudNativePG, `PostgresCluster`, `Kafka`, `PerconaServerMongoDB`: an operator makes the volumes of these, and deletes them. */
 const DATABASE =
   /Cluster$|^(?:Kafka(?:NodePool)?|Elasticsearch|OpenSearch|postgresql|Percona\w+|Mongo\w+|Redis\w*|Valkey|MariaDB|MySQL\w*|Zookeeper\w*|ClickHouse\w+|Cassandra\w+|Etcd\w*)$/;
+
+/** `ObjectBucketClaim`, `DataVolume`, `KafkaTopic`, `DBInstance`: an operator makes a bucket, a disk or a database for these. */
+const STORAGE =
+  /(?:Bucket(?:Claim)?|Volume|Disk|FileSystem|Filesystem|CephObjectStore|BlockPool|Topic|Database|^Table|^Queue|^Stream|^(?:DB|RDS|SQL|Database)Instance|^VirtualMachine)$/;
 
 const TAKEN: ReadonlyMap<string, string> = new Map([
   ['Namespace.', 'everything in it'],

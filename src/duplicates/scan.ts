@@ -4,6 +4,7 @@ import { isTemplate, LONE, readText } from './read.ts';
 import type { Role } from './roles.ts';
 import { applicationsIn } from './templates.ts';
 import { isToolJson } from './tool-files.ts';
+import { isJsonnet } from './unread.ts';
 import { definedScope, type Scope } from './scope.ts';
 
 /** What one text comes to. Values are not kept: those of the few that collide are read again. */
@@ -25,7 +26,7 @@ const SKIP = '+argocd:skip-file-rendering';
 const NOTHING = { manifests: [], objects: 0, unreadable: [], ignored: [], notSeen: [], scopes: [] };
 
 export function scanText(text: string, source: TextSource, role: Role): Scanned {
-  if (role === 'part') return NOTHING;
+  if (role === 'part' || isJsonnet(source.file)) return NOTHING;
   const unrendered = role && { tool: role.tool, folder: role.folder };
   if (unrendered && !role.isObject) {
     const manifests = applicationsIn(text, source, unrendered);

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { isPutAway } from './apart.ts';
+import { isArchived } from './apart.ts';
 import { belowAmong } from './below.ts';
 import { deploymentsOf, isSameLabel } from './deployments.ts';
 import { hasPlainName, type Surroundings } from './identity.ts';
@@ -22,7 +22,7 @@ export function unaccountedFor(
   const keyOf = (one: Manifest): string => `${one.root}\0${keyInCluster(one, surroundings)}`;
   const below = belowAmong(before);
   // what an owner deployed is told of with that owner, and an owner in an archive was in no cluster
-  const settled = new Set([...told, ...before.filter((one) => !isManaged(one.owner) && isPutAway(one))]);
+  const settled = new Set([...told, ...before.filter((one) => !isManaged(one.owner) && isArchived(one.file))]);
   for (const one of settled)
     for (const next of below(one)) if (hasPlainName(next) || !told.includes(one)) settled.add(next);
   const named = new Set(told.map(keyOf));

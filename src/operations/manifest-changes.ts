@@ -29,6 +29,7 @@ import { isManaged } from '../duplicates/managed.ts';
 import { isSet, narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
+import { changedAmong } from '../duplicates/unread.ts';
 import { droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
@@ -67,8 +68,8 @@ export interface ManifestChanges {
   readonly stayers: readonly Stayer[];
   /** Templates that are gone from a chart, and that made something with data: `charts/shop/templates/pvc.yaml (PersistentVolumeClaim)`. Dependencies too. */
   readonly templates: readonly string[];
-  /** Charts and remote bases that fewer kustomizations name than before. What they made was never seen. */
-  readonly unfetched: readonly string[];
+  /** What drctl does not read, and is gone or deployed in another way (unread.ts). */
+  readonly unread: readonly string[];
   /** Owners that can be built again. What left their folders before the earlier revision is not known here. */
   readonly mended: readonly string[];
   /** What holds data and whose file is gone or changed, below an owner that cannot sync. Its own owner may well go on. */
@@ -167,7 +168,7 @@ async function judgedChanges(
       earlier,
       later,
     ),
-    unfetched: fewerIn(earlier.fetched, later.fetched),
+    unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
       before,

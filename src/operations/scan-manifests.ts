@@ -11,6 +11,7 @@ import { isValuesFile, rolesOf, type Role, type UnrenderedChart } from '../dupli
 import { scanText } from '../duplicates/scan.ts';
 import { toolFilesAmong } from '../duplicates/tool-files.ts';
 import type { Scope } from '../duplicates/scope.ts';
+import type { Unread } from '../duplicates/unread.ts';
 import { variableSourcesIn, variablesNotSeen, withVariables } from '../duplicates/variables.ts';
 import { DrctlError, messageOf } from '../model/errors.ts';
 import {
@@ -44,6 +45,7 @@ export interface Scan {
   readonly notSeen: readonly NotRead[];
   /** Charts and remote bases of kustomizations, once for each that names one. */
   readonly fetched: readonly string[];
+  readonly unread: readonly Unread[];
   /** Owners that read a folder which is not there (place.ts). */
   readonly stuck: ReadonlySet<string>;
   /** By root. */
@@ -64,6 +66,7 @@ interface Gathered {
   readonly unrendered: Map<string, UnrenderedChart & { files: number; values: string[] }>;
   readonly notSeen: NotRead[];
   readonly fetched: string[];
+  readonly unread: Unread[];
   readonly stuck: Set<string>;
   readonly whyTwice: Map<string, Placement['whyTwice']>;
   readonly files: Map<string, ManifestFile>;
@@ -79,6 +82,7 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles):
     unrendered: new Map(),
     notSeen: [],
     fetched: [],
+    unread: [],
     stuck: new Set(),
     whyTwice: new Map(),
     files: new Map(),
@@ -154,6 +158,7 @@ async function scanRoot(
   for (const { file, line, kind } of placement.leftOut)
     into.ignored.push({ file, line, reason: `${kind} was printed by a cluster, and nothing here deploys it` });
   into.unreadable.push(...placement.problems);
+  for (const one of placement.unread) into.unread.push(one);
   into.whyTwice.set(root, placement.whyTwice);
   for (const one of placement.stuck) into.stuck.add(one);
   for (const one of placement.idle) {
@@ -164,15 +169,16 @@ async function scanRoot(
   // first what hides most: whole folders that owners read
   into.notSeen.unshift(...placement.notSeen);
   into.notSeen.push(...variablesNotSeen(placed), ...chartsNotSeen(placed));
-  if (placement.manifests.some(({ owner }) => owner?.tool === 'flux'))
-    into.notSeen.unshift(...(await ignoreFilesIn(given, from)));
+  if (placement.manifests.some(({ owner }) => owner?.tool === 'flux')) await noteIgnoreFiles(given, from, into);
 }
 
-async function ignoreFilesIn(given: readonly string[], from: ManifestFiles): Promise<NotRead[]> {
-  const paths = new Set(['.', ...given].map((folder) => shownPath(`${folder}/.sourceignore`)));
-  const found = await Promise.all([...paths].map((path) => from.find(path)));
+async function noteIgnoreFiles(given: readonly string[], from: ManifestFiles, into: Gathered): Promise<void> {
   const reason = 'drctl does not apply this file. Flux leaves out what it names, and deletes what is added to it';
-  return found.flatMap((file) => (file ? [{ file: file.shown, line: 1, reason }] : []));
+  for (const path of new Set(['.', ...given].map((folder) => shownPath(`${folder}/.sourceignore`)))) {
+    const file = await from.find(path);
+    if (file) into.notSeen.unshift({ file: file.shown, line: 1, reason });
+    into.unread.push({ what: path, by: '', how: file ? await from.read(file).catch(messageOf) : '' });
+  }
 }
 
 /** What was read of one root so far. */

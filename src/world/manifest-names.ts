@@ -1,6 +1,7 @@
 import { ENCRYPTED } from '../ports/manifest-files.ts';
 
-const MANIFEST = /\.(?:ya?ml|json)$/i;
+/** Jsonnet is only listed, so that drctl can name it. */
+const MANIFEST = /\.(?:ya?ml|json|jsonnet)$/i;
 
 /** As kustomize and Helm look for them. */
 export const RENDERER_FILES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization', 'Chart.yaml'];

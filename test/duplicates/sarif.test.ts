@@ -110,7 +110,7 @@ describe('what drctl cannot judge is a result too', () => {
     for (const text of [before, after]) commitIn(root, { ...web, 'web/kustomization.yaml': text });
     const { runs } = duplicatesSarif(await reportIn(root, { changedSince: 'HEAD~1..HEAD' })) as Sarif;
     const said = runs[0].results.filter(({ ruleId }) => ruleId === 'not-judged').map(({ message }) => message.text);
-    expect(said).toEqual(gone.map((one) => expect.stringContaining(`no longer has ${one}.`) as string));
+    expect(said).toEqual(gone.map((one) => expect.stringContaining(`gone or changed: ${one}.`) as string));
   });
 
   it('where a chart is not rendered', async () => {

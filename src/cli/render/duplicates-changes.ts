@@ -37,7 +37,7 @@ export function changesJson(changes: Changes): unknown {
         ...changes.renamedReleases,
         ...changes.unaccounted.map(label),
         ...changes.templates,
-        ...changes.unfetched,
+        ...changes.unread,
         ...changes.mended,
         ...changes.waiting.map(label),
       ]),
@@ -96,7 +96,7 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
 
 /** What a change may do beside what it is known to delete. Every format says these: silence would read as "nothing is deleted". */
 export function notJudgedTexts(changes: Changes): string[] {
-  const { stuck, revised, renamedReleases, unaccounted, templates, unfetched, mended, waiting } = changes;
+  const { stuck, revised, renamedReleases, unaccounted, templates, unread, mended, waiting } = changes;
   return [
     ...changes.stayers.slice(0, MOST_OWNERS).map(stayerText),
     ...more(changes.stayers.length - MOST_OWNERS, 'that stay').map((line) => line.trim()),
@@ -105,7 +105,7 @@ export function notJudgedTexts(changes: Changes): string[] {
     ...(renamedReleases.length === 0 ? [] : [renamedText(renamedReleases)]),
     ...(unaccounted.length === 0 ? [] : [unaccountedText(unaccounted)]),
     ...(templates.length === 0 ? [] : [templatesText(templates)]),
-    ...(unfetched.length === 0 ? [] : [unfetchedText(unfetched)]),
+    ...(unread.length === 0 ? [] : [unreadText(unread)]),
     ...(mended.length === 0 ? [] : [mendedText(mended)]),
     ...(waiting.length === 0 ? [] : [waitingText(waiting)]),
   ];
@@ -124,8 +124,8 @@ function waitingText(gone: readonly Manifest[]): string {
   return `NOT JUDGED: gone or renamed: ${listed(gone.map(label))}. Its deployer deletes it with its data as soon as it can sync. If only an owner above that one is stuck, this may be at once.`;
 }
 
-function unfetchedText(gone: readonly string[]): string {
-  return `NOT JUDGED: a kustomization no longer has ${listed(gone)}. drctl has not seen what that made. With prune all of it is deleted, claims too.`;
+function unreadText(gone: readonly string[]): string {
+  return `NOT JUDGED: gone or changed: ${listed(gone)}. drctl has not seen which objects that concerns. With prune they can be deleted, claims too.`;
 }
 
 function templatesText(gone: readonly string[]): string {

@@ -1,0 +1,153 @@
+import { dirname } from 'node:path/posix';
+import type { NotRead } from '../ports/manifest-files.ts';
+import { componentsOf, labelOf, type Deployment } from './deployments.ts';
+import type { Kustomization, Naming } from './kustomization.ts';
+import { listed } from './listed.ts';
+import type { Manifest } from './manifest.ts';
+import { NO_NAMING } from './naming.ts';
+import { readIn, type Parts, type Written } from './parts.ts';
+import { mapOf } from './spelled.ts';
+
+/**
+ * Something that decides what is deployed, and that drctl does not read: a remote base, a chart, Jsonnet, another repository. drctl cannot tell
+ * what a change of it deletes. It can tell that there is a change.
+ */
+export interface Unread {
+  readonly what: string;
+  /** The label of who deploys it; `` where that does not matter. */
+  readonly by: string;
+  /** All that decides which objects it makes, and under which names. Only compared. */
+  readonly how: string;
+  /** Nothing else in the output tells when it is gone. */
+  readonly isPart?: true;
+}
+
+/** One folder as a deployer reads it; without a folder, it reads another repository. */
+export interface Reading {
+  /** The file of the deployer. */
+  readonly by: string;
+  readonly deployment: Deployment;
+  readonly folder?: string;
+}
+
+/** `placed` are the objects that reach a cluster. */
+export function unreadIn(
+  readings: readonly Reading[],
+  placed: readonly Manifest[],
+  { kustomizations, files }: Written,
+  parts: Parts,
+): { readonly unread: Unread[]; readonly notSeen: NotRead[] } {
+  const byFolder = new Map(kustomizations.map((one) => [one.folder, one]));
+  const jsonnet = files.filter(isJsonnet);
+  const sources = Map.groupBy(
+    placed.filter(({ kind, deploys }) => kind === 'GitRepository' && deploys),
+    ({ kind, name }) => `${kind} ${name}`,
+  );
+  // an Application also prunes when a person says so
+  const pruning = readings.filter(({ deployment: { owner } }) => owner.tool === 'argocd' || owner.prunes);
+  const found = pruning.flatMap(({ deployment, folder }) => {
+    if (folder === undefined) return [readElsewhereBy(deployment, sources.get(deployment.repository) ?? [])];
+    const paths = [...readIn(deployment, folder, parts), ...componentsOf(deployment, folder)];
+    const isPlain = deployment.owner.tool === 'argocd' && !parts.isKustomization(folder) && !parts.isChart(folder);
+    return [...fetchedBelow(paths, deployment, byFolder), ...(isPlain ? jsonnetIn(folder, deployment, jsonnet) : [])];
+  });
+  const here = readings.filter(({ folder }) => folder !== undefined);
+  const sourcesOf = (some: readonly Reading[]): Manifest[] =>
+    [...new Set(some.map(({ deployment }) => deployment.repository))].flatMap((name) => sources.get(name) ?? []);
+  return {
+    unread: [...found, ...pruning.flatMap(programsOf), ...sourcesOf(pruning).map(filtersOf)],
+    notSeen: [...notSeenOf(found, sourcesOf(here)), ...pluginsIn(here)],
+  };
+}
+
+/** What is unread, and is deployed in another way than before or no longer by its owner. */
+export function changedAmong(before: readonly Unread[], after: readonly Unread[]): string[] {
+  const keyOf = ({ what, by }: Unread): string => `${what}\0${by}`;
+  const later = Map.groupBy(after, keyOf);
+  const changed = [...Map.groupBy(before, keyOf)].flatMap(([key, were]) => {
+    const are = later.get(key) ?? [];
+    if (are.length < were.length) return were.filter(({ isPart }) => isPart);
+    return were.filter(({ how }) => are.every((one) => one.how !== how));
+  });
+  return [...new Set(changed.map(({ what }) => what))];
+}
+
+/** The charts, remote bases and generators of the kustomizations at these paths and below, each with the names that it gets. */
+function fetchedBelow(
+  paths: readonly string[],
+  deployment: Deployment,
+  byFolder: ReadonlyMap<string, Kustomization>,
+): Unread[] {
+  const reached = new Set<string>();
+  const walk = (path: string, outer: Naming): Unread[] => {
+    const one = byFolder.get(path);
+    if (!one || reached.has(path)) return [];
+    reached.add(path);
+    const naming = {
+      namespace: outer.namespace || one.naming.namespace,
+      namePrefix: outer.namePrefix + one.naming.namePrefix,
+      nameSuffix: one.naming.nameSuffix + outer.nameSuffix,
+    };
+    const how = JSON.stringify({ ...naming, namespace: naming.namespace || deployment.namespace });
+    return [
+      ...one.fetches.map((what): Unread => ({ what, by: deployment.owner.label, how, isPart: true })),
+      ...[...one.resources, ...one.components].flatMap((next) => walk(next, naming)),
+    ];
+  };
+  return paths.flatMap((path) => walk(path, { ...NO_NAMING, ...deployment.naming }));
+}
+
+export function isJsonnet(file: string): boolean {
+  return file.endsWith('.jsonnet');
+}
+
+/** Argo CD runs each such file that it finds in a plain folder (argo-cd docs, "Jsonnet"). */
+function jsonnetIn(folder: string, { owner, recurses, reads }: Deployment, files: readonly string[]): Unread[] {
+  const start = folder === '.' ? '' : `${folder}/`;
+  return files
+    .filter((file) => (recurses ? file.startsWith(start) : dirname(file) === folder) && reads(file.slice(start.length)))
+    .map((what) => ({ what, by: owner.label, how: '', isPart: true }));
+}
+
+/** A folder of another repository. Another version of an image renames nothing. An Application with another path is told of as redirected. */
+function readElsewhereBy(deployment: Deployment, [source]: readonly Manifest[]): Unread {
+  const { owner, repository, path, naming, components, fields, variables, recurses } = deployment;
+  const url = mapOf(source?.deploys?.['spec'])['url'];
+  const place = owner.tool === 'flux' ? [repository, url, path, owner.server] : [];
+  const how = JSON.stringify([place, naming, components, fields['patches'], variables, recurses]);
+  return { what: `what ${owner.label} reads elsewhere`, by: '', how };
+}
+
+function programsOf({ deployment: { owner, programs } }: Reading): Unread[] {
+  return programs ? [{ what: `the plugin or Jsonnet of ${owner.label}`, by: '', how: JSON.stringify(programs) }] : [];
+}
+
+function pluginsIn(readings: readonly Reading[]): NotRead[] {
+  const all = readings.filter(({ deployment }) => deployment.programs?.plugin !== undefined);
+  const owners = listed([...new Set(all.map(({ deployment }) => deployment.owner.label))]);
+  const reason = `drctl does not run the plugin of ${owners}. It reads the folder as Argo CD does without one`;
+  return all.slice(0, 1).map(({ by }) => ({ file: by, line: 1, reason }));
+}
+
+/** They choose the files that Flux gets of a repository (Flux, "Git Repositories"). */
+const FILTERS = ['ignore', 'sparseCheckout', 'include'];
+
+function filtersOf(source: Manifest): Unread {
+  const spec = mapOf(source.deploys?.['spec']);
+  const how = JSON.stringify(FILTERS.map((field) => spec[field]));
+  return { what: `the choice of files of ${labelOf(source)}`, by: '', how };
+}
+
+function notSeenOf(unread: readonly Unread[], sources: readonly Manifest[]): NotRead[] {
+  const files = new Set(unread.map(({ what }) => what).filter(isJsonnet));
+  return [
+    ...sources.flatMap(({ file, line, deploys }) =>
+      FILTERS.filter((field) => mapOf(deploys?.['spec'])[field] !== undefined).map((field) => ({
+        file,
+        line,
+        reason: `drctl does not apply its ${field}. Flux deletes what is no longer among its files`,
+      })),
+    ),
+    ...[...files].map((file) => ({ file, line: 1, reason: 'drctl does not run Jsonnet' })),
+  ];
+}
