@@ -116,16 +116,20 @@ export function isTaken(
  * endpoint.
  */
 export async function snapshotsOfNamespace(
+  ...given: Parameters<typeof snapshotsOfAnyCluster>
+): Promise<OwnedSnapshot[]> {
+  return (await snapshotsOfAnyCluster(...given)).filter(({ owner }) => owner.is !== 'other');
+}
+
+export async function snapshotsOfAnyCluster(
   namespace: string,
   pvs: readonly PvFacts[],
   { cloud }: Pick<ReadWorld, 'cloud'>,
-  { endpoint, cluster }: Situation,
+  { endpoint, cluster }: Pick<DiskScope, 'endpoint' | 'cluster'>,
 ): Promise<OwnedSnapshot[]> {
   const found = await withUntagged(await taggedSnapshots(namespace, cloud), cloud);
   const own = await clusterNames(cloud, found, pvs, endpoint === 'cluster' ? cluster : undefined);
-  return found
-    .map((snapshot) => ({ snapshot, owner: diskOwnerOf(snapshot, undefined, own) }))
-    .filter(({ owner }) => owner.is !== 'other');
+  return found.map((snapshot) => ({ snapshot, owner: diskOwnerOf(snapshot, undefined, own) }));
 }
 
 /** A snapshot that a person takes has no tags. It is of the same claim as the other snapshots of its volume. */

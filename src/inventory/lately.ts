@@ -5,6 +5,9 @@ const HOUR = 3_600_000;
 /** Where nobody said when the disaster began, it was within this time. */
 export const LATELY = 7 * 86_400_000;
 
+/** Disks are copied once a day or more often: of one that was given up before, there is no copy of the last days. */
+export const RECENT = 2 * 86_400_000;
+
 /** The time that a person gives for the beginning is often that at which they noticed: an hour more counts. */
 export function isReleasedSince(
   { phaseSince }: Pick<PvFacts, 'phaseSince'>,

@@ -6,6 +6,7 @@ import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
 import { diskOf, type Ground, type Indexed, indexOf, isSince, isYoung } from './ground.ts';
+import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 
@@ -86,7 +87,9 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   }
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
   const other = found.text === OLD ? besideAnother(claim, pv, at) : undefined;
-  return other ?? ([OLD, RESTORED].includes(found.text) ? ofAnotherLife(claim, pv, at) : undefined) ?? found;
+  if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
+  const disk = at.disks?.get(id ?? '');
+  return ofAnotherLife(claim, pv, at) ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
 }
 
 /** A choice names a PersistentVolume, its disk, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */

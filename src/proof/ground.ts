@@ -4,7 +4,7 @@ import type { FileRestore } from '../inventory/file-restores.ts';
 import { isMadeAfter, isReleasedSince, LATELY } from '../inventory/lately.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
-import type { CloudVolume } from '../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { VolumeBefore } from '../ports/prover.ts';
 
 /** How claims are called that Kubernetes makes for each pod of a workload: `web-5d9f-x2x8p-cache` ends with `-cache`. */
@@ -46,6 +46,8 @@ export interface Ground {
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk that was made from a snapshot. */
   readonly sources: ReadonlyMap<string, Source>;
+  /** By the name of a claim: snapshots of its volumes. Read only where a disk is in doubt (other-snapshots.ts). */
+  readonly snapshots: ReadonlyMap<string, readonly CloudSnapshot[]>;
   /** PersistentVolumes that were made and bound between the disaster and the run, and that no manifest has. */
   readonly byHand: ReadonlySet<string>;
   /** By the id of a disk: a copy that may have taken its place before the disaster. */
@@ -77,6 +79,7 @@ export interface Indexed extends Pick<
   | 'backups'
   | 'copies'
   | 'sources'
+  | 'snapshots'
   | 'byHand'
   | 'successors'
   | 'foreign'

@@ -20,6 +20,7 @@ import { type Scratch, workloadIn } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings } from './missing.ts';
+import { snapshotsBeside } from './other-snapshots.ts';
 import { successorsOf } from './successors.ts';
 import { vanishedFindings } from './volumes-before.ts';
 import {
@@ -157,6 +158,7 @@ async function claimsIn(
     backups: isRestored ? await backupTimesIn(kube) : new Map(),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     sources,
+    snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
     byHand: boundByHand(
       claims,
       entered.filter(({ name }) => !said.volumes.includes(name)),

@@ -5,7 +5,7 @@ import { taggedSnapshots } from '../inventory/disks.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudReader } from '../ports/disks.ts';
-import { isReleasedSince, LATELY } from '../inventory/lately.ts';
+import { isReleasedSince, LATELY, RECENT } from '../inventory/lately.ts';
 import { isSince } from './ground.ts';
 
 interface Place {
@@ -81,9 +81,6 @@ function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumpe
       look: `kubectl describe pv ${pv.name}`,
     }));
 }
-
-/** Disks are copied once a day or more often: of one that was given up before, there is no copy of the last days. */
-const RECENT = 2 * 86_400_000;
 
 /** The disk went with the disaster, and a snapshot of it is left. */
 async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: CloudReader): Promise<Finding[]> {

@@ -1,10 +1,12 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isOfOldVolume } from '../../inventory/copies.ts';
-import type { OwnedSnapshot } from '../../inventory/disks.ts';
+import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
+import { RECENT } from '../../inventory/lately.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
 
 export interface Choice {
   readonly claim: ExpectedClaim;
@@ -19,7 +21,8 @@ export interface Choice {
 }
 
 /**
- * The newest snapshot of the volume that the claim had. Where some are of this cluster, those that name another one do not count. Where
+ * The newest snapshot of the volume that the claim had. Where some are of this cluster, those that name another one do not count, but for
+ * those of `perhapsMoved`. Where
  * snapshots of two volumes answer to one claim, or its only one names another cluster, or was copied here since the disaster, nothing but a
  * person can tell.
  */
@@ -42,7 +45,7 @@ function choiceAmong(claim: ExpectedClaim, own: readonly OwnedSnapshot[], { impa
   const snapshots = own.map(({ snapshot }) => snapshot);
   const usable = own.filter(({ snapshot }) => isOfOldVolume(snapshot, snapshots, impactAt));
   const isSure = usable.some(({ owner }) => owner.is === 'target');
-  const near = usable.filter(({ owner, snapshot }) => owner.is === 'target' || snapshot.clusters.length === 0);
+  const near = usable.filter(({ owner, snapshot }) => owner.is !== 'unclear' || snapshot.clusters.length === 0);
   const newest = newestOfEach((isSure ? near : usable).map(({ snapshot }) => snapshot));
   const [only] = newest;
   if (!only) {
@@ -51,6 +54,23 @@ function choiceAmong(claim: ExpectedClaim, own: readonly OwnedSnapshot[], { impa
   }
   const isStrange = !isSure && only.clusters.length > 0;
   return newest.length > 1 || isStrange ? { claim, several: newest } : { claim, only };
+}
+
+/**
+ * A cluster tag says where a disk was made, and a disk may have moved to this cluster since. So a snapshot with the name of another cluster
+ * counts where its disk is gone, and was still there shortly before the disaster. A person who names the lost cluster has said whose count.
+ */
+export async function perhapsMoved(
+  all: readonly OwnedSnapshot[],
+  { cloud }: ReadWorld,
+  { impactAt = '', cluster }: Situation,
+): Promise<OwnedSnapshot[]> {
+  const theirs = all.filter(({ owner, snapshot }) => owner.is === 'other' && !snapshot.isCopied);
+  const recent = theirs.filter(({ snapshot }) => Date.parse(snapshot.startTime) > Date.parse(impactAt) - RECENT);
+  if (recent.length === 0 || (cluster?.lost ?? []).length > 0) return [];
+  const ids = new Set(recent.map(({ snapshot }) => snapshot.volumeId));
+  for (const disk of await cloud.volumes({ ids: [...ids] })) if (isThere(disk)) ids.delete(disk.id);
+  return theirs.filter(({ snapshot }) => ids.has(snapshot.volumeId));
 }
 
 export function newestOfEach(usable: readonly CloudSnapshot[]): CloudSnapshot[] {

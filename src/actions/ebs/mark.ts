@@ -66,14 +66,16 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
   if (near.length + gone.length === 0 && only === undefined)
     return withoutDisks(given.namespace, drivers, doubts, evidence);
   const tagged = near.filter((disk) => (isHold ? mayHold(disk, situation) : isHeld(disk, situation)));
-  const home = new Set(near.filter(({ pv }) => pv?.phase === 'Bound').map(claimOf));
-  const wrong = tagged.filter((disk) => isHold || home.has(claimOf(disk)));
+  const home = new Map(near.filter(({ pv }) => pv?.phase === 'Bound').map((disk) => [claimOf(disk), disk.volume]));
+  const wrong = tagged.filter((disk) => isHold || isOver(disk, home.get(claimOf(disk))));
   const off = isHold ? wrong : wrong.filter((disk) => mayLetGo(disk, situation));
   const others = wrong.length - off.length;
   const waiting = tagged.length - wrong.length;
   const left = [
     others === 0 ? '' : `; ${others} more stay tagged for the run beside this one`,
-    waiting === 0 ? '' : `; ${waiting} whose claims have no volume keep the tag: their data may still be needed`,
+    waiting === 0
+      ? ''
+      : `; ${waiting} whose claims have no volume, or a newer one, keep the tag: their data may still be needed`,
   ].join('');
   const count = isHold
     ? near.filter(({ owner }) => owner.is === 'target').length
@@ -97,6 +99,14 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
 function claimOf({ pv, volume }: Disk): string {
   const claim = pv?.claim ?? claimIn(volume);
   return claim ? `${claim.namespace}/${claim.name}` : volume.id;
+}
+
+/** `used` is the disk that its claim is on. One that was made empty later does not have the data of this one. */
+function isOver({ volume }: Disk, used: Disk['volume'] | undefined): boolean {
+  return (
+    used !== undefined &&
+    (used.snapshotId !== undefined || Date.parse(used.createTime) <= Date.parse(volume.createTime))
+  );
 }
 
 /** No one takes a volume that was just restored for a leftover. */

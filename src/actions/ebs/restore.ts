@@ -1,6 +1,6 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
-import { type OwnedSnapshot, snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
@@ -19,7 +19,14 @@ import type { CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from '../pv/wanted-claims.ts';
-import { askWhichSnapshot, type Choice, choiceFor, newestOfEach, snapshotTable } from './choose-snapshot.ts';
+import {
+  askWhichSnapshot,
+  type Choice,
+  choiceFor,
+  newestOfEach,
+  perhapsMoved,
+  snapshotTable,
+} from './choose-snapshot.ts';
 import { diskReads } from './disks.ts';
 import { STEP_TAG } from './snapshot.ts';
 import { zoneFor } from './zones.ts';
@@ -29,6 +36,8 @@ interface Seen {
   readonly expected: readonly ExpectedClaim[];
   /** Of volumes of the namespace's claims. */
   readonly snapshots: readonly OwnedSnapshot[];
+  /** Those that name another cluster, and may be of this one all the same. */
+  readonly moved: readonly OwnedSnapshot[];
   /** The manifests of the namespace. */
   readonly objects: readonly KubeObject[];
 }
@@ -54,10 +63,11 @@ export const ebsRestore = defineAction<ReadWorld, Wanted, Seen>({
 async function observe(given: Wanted, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const { endpoint, cluster } = situation;
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
-  const [seen, snapshots] = await Promise.all([
+  const [seen, tagged] = await Promise.all([
     survey(world, { endpoint, cluster, namespace: given.namespace }),
-    snapshotsOfNamespace(given.namespace, pvs, world, situation),
+    snapshotsOfAnyCluster(given.namespace, pvs, world, situation),
   ]);
+  const snapshots = tagged.filter(({ owner }) => owner.is !== 'other');
   const copied = snapshots.flatMap(({ snapshot }) => claimIn(snapshot)?.name ?? []);
   const { claims, objects } = await wantedClaims(given, world, situation, (databases) =>
     Promise.resolve(
@@ -71,7 +81,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     ...snapshots,
     ...dumped.filter(({ snapshot }) => !snapshots.some((one) => one.snapshot.id === snapshot.id)),
   ];
-  return { survey: seen, expected, snapshots: all, objects: here };
+  return { survey: seen, expected, snapshots: all, moved: await perhapsMoved(tagged, world, situation), objects: here };
 }
 
 /** A PersistentVolume of the manifests says which disk a claim had. So snapshots of that disk are the claim's, also without a tag. */
@@ -142,9 +152,8 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const placing = { objects: seen.objects, nodes, zones: new Map([...kept].map(([name, { zone }]) => [name, zone])) };
   if (!nodes.some(({ usable, zone }) => usable && zone !== undefined))
     return { effect: 'blocked', because: 'no node is Ready that could use the volumes', next: ['kubectl get nodes'] };
-  const unsaid = unsaidText(found.map(({ snapshot }) => snapshot))
-    .map((text) => `. ${text}`)
-    .join('');
+  const snapshots = found.map(({ snapshot }) => snapshot);
+  const unsaid = [...lateText(snapshots, situation), ...unsaidText(snapshots)].map((text) => `. ${text}`).join('');
   const are = found.length === 1 ? 'The volume of 1 claim is' : `The volumes of ${found.length} claims are`;
   return {
     effect: 'changes',
@@ -160,6 +169,17 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       ),
     ],
   };
+}
+
+/** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */
+function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation): string[] {
+  const [first, ...others] = used.filter(({ startTime }) => isMadeAfter(startTime, impactAt));
+  const which = others.length === 0 ? `${first?.id} was` : `${first?.id} and ${others.length} more were`;
+  return first
+    ? [
+        `${which} taken after the incident start. If data was damaged by then, say no and name an older snapshot: --choose CLAIM=SNAPSHOT`,
+      ]
+    : [];
 }
 
 /** Staging may have claims of the same names, and often neither cluster's tags say whose they are. */
@@ -188,7 +208,7 @@ function lookThrough(
       return chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen)) ? [claim] : [];
     return candidates.length === setAside.length ? [claim] : [];
   });
-  const choices = without.map((claim) => choiceFor(claim, seen.snapshots, situation));
+  const choices = without.map((claim) => choiceFor(claim, [...seen.snapshots, ...seen.moved], situation));
   const found = choices.flatMap(({ claim, only }): Found[] => (only ? [{ claim, snapshot: only }] : []));
   const unclear = [
     ...choices.filter(({ several, pending }) => several ?? pending),
@@ -199,7 +219,7 @@ function lookThrough(
       cloud?.tags[STEP_TAG] !== undefined && isRestored(cloud, situation) ? (cloud.snapshotId ?? []) : [],
     ),
   );
-  const used = seen.snapshots
+  const used = [...seen.snapshots, ...seen.moved]
     .map(({ snapshot }) => snapshot)
     .filter(({ id }) => made.includes(id) || found.some(({ snapshot }) => snapshot.id === id));
   const texts = [
@@ -213,14 +233,18 @@ function lookThrough(
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */
 function doubtOf(
   { claim, candidates, setAside }: Match,
-  { survey, snapshots }: Seen,
+  { survey, snapshots, moved }: Seen,
   situation: Situation,
 ): Choice | undefined {
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
-  const several = rivalsOf(disk, claim, snapshots, situation, isUnclear);
+  const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);
+  const strangers = moved
+    .map(({ snapshot }) => snapshot)
+    .filter((one) => byTagsAlone && claimIn(one)?.name === claim.name);
+  const several = [...rivalsOf(disk, claim, snapshots, situation, isUnclear), ...newestOfEach(strangers)];
   return several.length === 0 ? undefined : { claim, several, disk: disk.cloud };
 }
 

@@ -15,6 +15,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { commandLine } from '../../model/quote.ts';
+import { STEP_TAG } from '../ebs/snapshot.ts';
 import { strippedOf } from '../kube/strip.ts';
 import { showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
@@ -164,7 +165,9 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
 /** The question is about writing to them. */
 function unclearText(found: readonly Found[], { cloud }: Survey): string {
   const unclear = found.flatMap(({ bare: { disk, dump } }) =>
-    !dump && disk && cloud?.unclear?.includes(disk.id) ? [disk] : [],
+    disk && cloud?.unclear?.includes(disk.id) && (disk.clusters.length > 0 || (!dump && !isOwnWork(disk)))
+      ? [disk]
+      : [],
   );
   const [first] = unclear.toSorted((a, b) => b.clusters.length - a.clusters.length);
   if (!first) return '';
@@ -172,6 +175,11 @@ function unclearText(found: readonly Found[], { cloud }: Survey): string {
   if (first.clusters.length > 0)
     return `. By its tags ${first.id} is of cluster ${first.clusters.join(' and ')}: if that one lives, its data is written over`;
   return `. No tag says which cluster ${first.id}${more} ${unclear.length === 1 ? 'is' : 'are'} of: if another cluster of this account uses ${unclear.length === 1 ? 'it' : 'one of them'}, say no: its data would be written over`;
+}
+
+/** `ebs/restore` has made it from a snapshot: no other cluster uses it. */
+function isOwnWork({ tags }: CloudVolume): boolean {
+  return tags[STEP_TAG] !== undefined;
 }
 
 function lostText(found: readonly Found[], { cloud }: Survey): string {

@@ -65,6 +65,17 @@ describe('ebs/mark', () => {
     });
   });
 
+  it.each([
+    ['an empty disk that was made later', { createTime: '2026-11-20T10:30:00Z' }, []],
+    ['a disk from a snapshot', { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' }, ['vol-9']],
+    ['an older disk', { createTime: '2025-01-01T00:00:00Z' }, ['vol-9']],
+  ])('judges the tag of an unused volume whose claim is on %s', async (_, used, released) => {
+    const unused = pvObject({ name: 'pv-9', claim: 'shop/data-0', handle: 'vol-9' });
+    const volumes = [volume('vol-0', used), volume('vol-1'), volume('vol-9', { tags: { 'drctl/do-not-delete': 'x' } })];
+    const planned = await plan('released', volumes, [...pvs, unused]);
+    expect(planned.effect === 'changes' ? planned.items.map(({ key }) => key) : []).toEqual(released);
+  });
+
   it('leaves the tags of a run that goes at the same time, and says so', async () => {
     const [first, second] = [{ run: 'first' }, { run: 'second', beside: 'first' }];
     const written = itemsOf(await plan('held', [volume('vol-0')], pvs, second)).map(({ changes }) => changes[0]?.after);

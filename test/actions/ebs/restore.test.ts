@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
-import { ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import type { Ec2Snapshot, Still } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
@@ -166,6 +166,19 @@ describe('ebs/restore never takes a stranger for the newest', () => {
     expect(restored(await planWith(still, told as typeof IMPACT))).toEqual(['snap-other']);
   });
 
+  it('asks about that of another cluster whose disk went with the disaster: the disk may have moved here', async () => {
+    const green = { ...IMPACT, cluster: { eksArn: 'arn:aws:eks:eu-west-1:1:cluster/green' } };
+    const snapshots = [ofCluster(own, 'green'), ofCluster(other, 'blue')];
+    expect(blockedBecause(await planWith({ snapshots }, green))).toContain('snapshots of 2 volumes');
+    const chosen = { ...green, choices: { 'shop/data-kafka-0': 'snap-other' } };
+    expect(restored(await planWith({ snapshots }, chosen))).toEqual(['snap-other']);
+    // blue still has that disk, or has given it up long ago
+    const volumes = [ec2Volume('vol-other', { tags: {} })];
+    expect(restored(await planWith({ snapshots, volumes }, green))).toEqual(['snap-own']);
+    const old = [ofCluster(own, 'green'), ofCluster({ ...other, startTime: '2026-01-01T00:00:00Z' }, 'blue')];
+    expect(restored(await planWith({ snapshots: old }, green))).toEqual(['snap-own']);
+  });
+
   it('prefers those of the cluster that is gone, however old', async () => {
     const still = { snapshots: [ofCluster(own, 'prod-1'), ofCluster(other, 'staging')] };
     const told = { ...IMPACT, cluster: { lost: ['prod-1'] } };
@@ -178,7 +191,9 @@ describe('ebs/restore never takes a stranger for the newest', () => {
   ])('takes a snapshot of after the disaster %s', async (_, before, tags) => {
     const late = snapshot('snap-late', 'data-kafka-0', '2026-11-20T10:05:00Z', { volumeId: 'vol-own' });
     const snapshots = [...(before ? [before] : []), { ...late, tags: { ...late.tags, ...tags } }];
-    expect(restored(await planWith({ snapshots }))).toEqual(['snap-late']);
+    const planned = await planWith({ snapshots });
+    expect(restored(planned)).toEqual(['snap-late']);
+    expect(planned.because).toContain('snap-late was taken after the incident start');
   });
 
   it('does not take copies for those of one volume: EC2 gives all of them the same', async () => {

@@ -1,0 +1,58 @@
+import type { ClaimFacts } from '../inventory/claim.ts';
+import { type DiskScope, snapshotsOfNamespace } from '../inventory/disks.ts';
+import { LATELY } from '../inventory/lately.ts';
+import type { Finding } from '../model/proof.ts';
+import type { CloudVolume } from '../ports/disks.ts';
+import type { ReadWorld } from '../ports/read-world.ts';
+import { type Ground, type Indexed, isSince } from './ground.ts';
+
+/** By the name of a claim: the snapshots of its volumes. Nothing is read unless one of the disks is in doubt. `volumes` are all of the cluster. */
+export async function snapshotsBeside(
+  disks: readonly CloudVolume[],
+  { namespace, volumes }: Pick<Ground, 'namespace' | 'volumes'>,
+  world: ReadWorld,
+  { since, ...where }: Pick<DiskScope, 'endpoint' | 'cluster'> & { readonly since: string | undefined },
+): Promise<Ground['snapshots']> {
+  if (since === undefined || !disks.some((disk) => isInDoubt(disk, { since }))) return new Map();
+  const found = await snapshotsOfNamespace(namespace, volumes, world, where);
+  // where nothing tells the name of this cluster, one that is named may be staging
+  const own = found.filter(({ owner, snapshot }) => owner.is === 'target' || snapshot.clusters.length === 0);
+  return Map.groupBy(
+    own.map(({ snapshot }) => snapshot),
+    ({ madeFor }) => madeFor.name ?? '',
+  );
+}
+
+/** It was made from a snapshot since the disaster, or made empty in the days before. */
+function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 'since'>): boolean {
+  if (at.since === undefined) return false;
+  if (isSince(createTime, at)) return snapshotId !== undefined;
+  return snapshotId === undefined && Date.parse(createTime) > Date.parse(at.since) - LATELY;
+}
+
+/** The claim is on a disk that looks right, and one of its snapshots from before the disaster may have better data. */
+export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed): Finding | undefined {
+  const name = `${claim.namespace}/${claim.name}`;
+  if (!isInDoubt(disk, at) || at.chosen.has(name) || claim.restoredBy !== undefined) return undefined;
+  const [newest] = (at.snapshots.get(claim.name) ?? [])
+    .filter(({ startTime, state, isCopied }) => state === 'completed' && !isCopied && !isSince(startTime, at))
+    .filter(({ volumeId }) => volumeId !== disk.id)
+    .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
+  if (!newest) return undefined;
+  const doubt = (why: string): Finding => ({
+    state: 'unseen',
+    text: `Claim ${name} is on volume ${disk.id}, ${why}. If the volume is right: --choose ${name}=${disk.id}`,
+    look: `aws ec2 describe-snapshots --snapshot-ids ${newest.id}`,
+  });
+  const other = `${newest.id} of ${newest.startTime.slice(0, 16)}Z`;
+  if (disk.snapshotId !== undefined) {
+    const isNewer = Date.parse(newest.startTime) > Date.parse(at.sources.get(disk.id)?.taken ?? '');
+    return isNewer ? doubt(`made from ${disk.snapshotId}. Snapshot ${other} has newer data of this claim`) : undefined;
+  }
+  // by the time that a person gave, nothing has happened to this claim: people give the time at which they noticed
+  return isSince(claim.createdAt ?? '', at)
+    ? undefined
+    : doubt(
+        `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, it began earlier than --incident-start says`,
+      );
+}

@@ -1,0 +1,47 @@
+import { describe, expect, it } from 'vitest';
+import { prove } from '../../src/proof/index.ts';
+import { type Ec2Snapshot, stillWorld } from '../inventory/still-world.ts';
+import { AFTER, BEFORE, claim, disk, look, OWN_TAGS, SINCE, volume, WELL, wrongIn } from './shop.ts';
+
+function snapshot(id: string, startTime: string, more: Partial<Ec2Snapshot> = {}): Ec2Snapshot {
+  return { id, volumeId: 'vol-gone', state: 'completed', startTime, tags: OWN_TAGS, ...more };
+}
+
+const NIGHT = '2026-11-20T03:00:00Z';
+
+describe('a claim on a disk that was made from a snapshot since the disaster', () => {
+  const volumes = [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-used', tags: OWN_TAGS })];
+  const seed = snapshot('snap-used', BEFORE, { volumeId: 'vol-seed', tags: {} });
+  const staging = { tags: { ...OWN_TAGS, KubernetesCluster: 'staging' } };
+
+  it.each<[string, Ec2Snapshot[], number]>([
+    ['a seed, beside a snapshot of its own', [seed, snapshot('snap-own', NIGHT)], 1],
+    ['an older one of its own', [snapshot('snap-used', BEFORE), snapshot('snap-own', NIGHT)], 1],
+    ['the newest one', [snapshot('snap-used', NIGHT), snapshot('snap-own', BEFORE)], 0],
+    ['the last one before the disaster', [snapshot('snap-used', NIGHT), snapshot('snap-own', AFTER)], 0],
+    ['its own, beside one of staging', [snapshot('snap-used', BEFORE), snapshot('snap-own', NIGHT, staging)], 0],
+  ])('%s', async (_, snapshots, doubts) => {
+    const wrong = wrongIn(await look({ ...WELL, volumes, snapshots }));
+    expect(wrong).toEqual(
+      Array.from({ length: doubts }, () => expect.stringMatching(/^unseen: .*snap-own .*newer data/)),
+    );
+  });
+
+  it('is proven once a person has chosen it', async () => {
+    const world = stillWorld({ ...WELL, volumes, snapshots: [seed, snapshot('snap-own', NIGHT)] });
+    const places = [{ endpoint: 'cluster' as const, namespace: 'shop' }];
+    const found = await prove({ places, manifests: [], since: SINCE, chosen: ['shop/data-db-0'] }, world);
+    expect(wrongIn(found)).toEqual([]);
+  });
+});
+
+it.each([
+  ['a day before, with its claim', '2026-11-19T10:00:00Z', '2026-11-19T10:00:00Z', 1],
+  ['a day before, and its claim was made again since', '2026-11-19T10:00:00Z', AFTER, 0],
+  ['months before', BEFORE, BEFORE, 0],
+])('a disk that was made empty %s, beside a snapshot of an earlier one', async (_, createTime, claimed, doubts) => {
+  const objects = [{ ...claim, metadata: { ...claim.metadata, creationTimestamp: claimed } }, volume];
+  const snapshots = [snapshot('snap-own', '2026-02-01T00:00:00Z')];
+  const wrong = wrongIn(await look({ objects, volumes: [disk('vol-0', { createTime })], snapshots }));
+  expect(wrong.filter((text) => text.includes('began earlier than --incident-start'))).toHaveLength(doubts);
+});
