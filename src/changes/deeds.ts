@@ -1,7 +1,7 @@
 import { isTask, RISKS, type Change, type Risk } from '../model/change.ts';
 import { counted, pluralOf } from '../model/counted.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
-import { labelOf, type ObjectRef } from '../model/object-ref.ts';
+import { labelOf, objectKeyOf, type ObjectRef } from '../model/object-ref.ts';
 import { ec2CreateSnapshot } from './ec2-create-snapshot.ts';
 import { fieldDiff } from './fields.ts';
 import { KINDS } from './index.ts';
@@ -36,7 +36,7 @@ const SENTENCES = {
   restores: (all: readonly Part[]) => [`Velero restores ${all.map(({ note }) => note).join(', ')}`],
   stops: (all: readonly Part[]) => [`Stops (replicas → 0): ${objectsText(all, NAMED_STOPPED)}`],
   changes: changesTexts,
-  creates: (all: readonly Part[]) => [`Creates ${objectsText(all, NAMED)}`],
+  creates: (all: readonly Part[]) => [`Creates ${objectsText(eachOnce(all), NAMED)}`],
   takes: (all: readonly Part[]) => [`Takes ${all.length === 1 ? 'a snapshot' : 'snapshots'} of ${objectsText(all, 1)}`],
 } as const;
 
@@ -137,6 +137,12 @@ function changesTexts(all: readonly Part[]): string[] {
     const fields = sort[0]?.fields ?? [];
     return `Changes ${objectsText(sort, NAMED)}${fields.length === 0 ? '' : `: ${listedFields(fields)}`}`;
   });
+}
+
+/** Two steps may plan to create the same object. The later one finds it there. A new disk has no name yet. */
+function eachOnce(all: readonly Part[]): Part[] {
+  const keyOf = ({ change }: Part): unknown => (change.object.endpoint === 'aws' ? change : objectKeyOf(change.object));
+  return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
 function listedFields(fields: readonly string[]): string {

@@ -83,10 +83,16 @@ function keepsResources({ deploys }: Manifest): boolean {
 }
 
 function applicationOf(set: Manifest, template: JsonObject, index: number, isOneOfMany: boolean): Manifest {
-  const { deploys: _, written: _name, ...place } = set;
+  // the patches of the set are in its template already
+  const { deploys: _, written: _name, edits: _edits, ...place } = set;
   const metadata = isJsonObject(template['metadata']) ? template['metadata'] : {};
   const finalizers = metadata['finalizers'] ?? (keepsResources(set) ? [] : [CASCADING]);
-  const made = { metadata: { ...metadata, finalizers }, spec: template['spec'] ?? {} };
+  const made = {
+    apiVersion: set.apiVersion,
+    kind: 'Application',
+    metadata: { ...metadata, finalizers },
+    spec: template['spec'] ?? {},
+  };
   return {
     ...place,
     kind: 'Application',

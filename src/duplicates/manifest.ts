@@ -65,6 +65,8 @@ export interface Manifest extends TextSource {
   readonly isSkipped?: true;
   /** What puts it into the cluster; undefined where a person applies the file. */
   readonly owner?: Owner;
+  /** It lies in the folder that it deploys. It has no `owner` then: somebody else has applied it first. */
+  readonly deploysItself?: true;
   /** The name in the file, where the cluster gets another one. */
   readonly written?: string;
   /** The object itself, where no file holds it: an ApplicationSet or a generator makes it. */

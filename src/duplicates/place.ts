@@ -25,6 +25,7 @@ import { repositoriesIn } from './repositories.ts';
 import { ownerOfMade } from './resource-sets.ts';
 import { takenUpTwice, type Built } from './taken-up.ts';
 import { switchedOffAmong, type SwitchedOff } from './switched-off.ts';
+import { trackedNamespaces } from './tracked-namespace.ts';
 import { unreadIn, type Reading, type Unread } from './unread.ts';
 import { awaitedBy } from './variables.ts';
 
@@ -40,6 +41,8 @@ export interface Placement {
   readonly stuck: ReadonlySet<string>;
   /** Those in whose folder the input has no manifest: it is not there, or has none. */
   readonly idle: readonly Deployment[];
+  /** What a deployment would read of these files; undefined where its folder is not among them. */
+  readonly builtBy: (deployment: Deployment) => readonly Manifest[] | undefined;
   /** Which lists bring an object to its owner more than once (taken-up.ts). */
   readonly whyTwice: (one: Manifest) => string | undefined;
 }
@@ -55,6 +58,7 @@ const AS_WRITTEN = {
   unread: [],
   stuck: new Set<string>(),
   idle: [],
+  builtBy: () => undefined,
   whyTwice: () => undefined,
 };
 
@@ -133,13 +137,14 @@ export function place(all: Written): Placement {
   }
   const { unread, notSeen: unreadNamed } = unreadIn(readings, placed, written, parts);
   return {
-    manifests: placed,
+    manifests: [...placed, ...trackedNamespaces(placed)],
+    builtBy: (deployment) => objectsFor(deployment, parts),
     unread,
     leftOut,
     stuck,
     idle,
     whyTwice: (one) =>
-      takenUpTwice(one, builtBy(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
+      takenUpTwice(one, foldersOf(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
     problems: parts.problems(),
     notSeen: [...notSeen, ...missing.notSeen(), ...unreadNamed, ...parts.notSeen(), ...switchedOff.notSeen],
   };
@@ -153,6 +158,11 @@ function withCluster(folders: readonly string[]): (one: Manifest) => Manifest {
   };
 }
 
+function objectsFor(deployment: Deployment, parts: Parts): readonly Manifest[] | undefined {
+  const folders = parts.layout.find(deployment.path);
+  return folders.length === 0 ? undefined : folders.flatMap((folder) => parts.build(deployment, folder));
+}
+
 function idOf({ file, ordinal }: Manifest): string {
   return `${file}\0${ordinal}`;
 }
@@ -162,7 +172,7 @@ function wayOf(one: Manifest): string {
   return [idOf(one), ...(isArgoObject(one) ? [] : deploymentsOf(one).map(({ path }) => path))].join('\0');
 }
 
-function builtBy({ owner }: Manifest, readings: readonly Reading[]): readonly Built[] {
+function foldersOf({ owner }: Manifest, readings: readonly Reading[]): readonly Built[] {
   if (owner?.tool === 'kustomize')
     return [{ by: '', folder: owner.label.replace('kustomization ', ''), components: [] }];
   return readings.flatMap(({ by, deployment, folder }) =>
@@ -294,7 +304,12 @@ function arrived(written: Manifest, { owner: around, deployment }: Arrival): Man
   const { namespace } = object;
   // an Application in the folder that it deploys was applied by somebody else first
   if (object.deploys && object.madeBy === undefined && labelOf({ ...object, namespace }) === owner.label)
-    return { ...object, namespace, ...(owner.cluster !== undefined && { cluster: owner.cluster }) };
+    return {
+      ...object,
+      namespace,
+      deploysItself: true,
+      ...(owner.cluster !== undefined && { cluster: owner.cluster }),
+    };
   const variables = deployment?.variables;
   if (!variables) return { ...object, namespace, owner };
   const fill = (content: Content): Content => filledWithin(content as JsonObject, variables);

@@ -62,26 +62,30 @@ const HOOK = 'argocd.argoproj.io/hook';
 const KEEP = 'helm.sh/resource-policy';
 const DEFINITION = 'a cascade leaves definitions';
 
-/** `value` is the object as it was before. `isOwnerDeleted`: it goes because its owner does. */
-export function prunedOf(manifest: Manifest, value: unknown, because: string, isOwnerDeleted = false): Pruned {
+/** `content` is the object as it was before, where that is known. `isOwnerDeleted`: it goes because its owner does. */
+export function prunedOf(manifest: Manifest, content: unknown, because: string, isOwnerDeleted = false): Pruned {
+  const value = content ?? manifest.deploys;
   const takes = takenWith(manifest, value);
   const guard = guardOf(value, manifest.owner, isOwnerDeleted);
   return { manifest, because, ...(takes !== undefined && { takes }), ...(guard && { guard }) };
 }
 
+/** One namespace of the cluster of this object. */
+export function placeIn({ root, owner }: Manifest, namespace = ''): string {
+  return [root, owner?.home, owner?.server, owner?.cluster, namespace].join('\0');
+}
+
 /** A mark keeps an object from Argo CD or Flux. It does not keep it from Kubernetes, which deletes all that is in a deleted Namespace. */
 export function withNamespaces(all: readonly Pruned[]): Pruned[] {
-  const placeOf = ({ root, owner }: Manifest, namespace = ''): string =>
-    [root, owner?.home, owner?.server, namespace].join('\0');
   const gone = new Set(
     all
       .filter(({ manifest: { kind, group }, guard }) => kind === 'Namespace' && group === '' && guard === undefined)
-      .map(({ manifest }) => placeOf(manifest, manifest.name)),
+      .map(({ manifest }) => placeIn(manifest, manifest.name)),
   );
   return all.map((one) => {
     const { guard, ...rest } = one;
     const { namespace } = one.manifest;
-    return guard !== undefined && gone.has(placeOf(one.manifest, namespace))
+    return guard !== undefined && gone.has(placeIn(one.manifest, namespace))
       ? { ...rest, because: `it goes with Namespace ${namespace ?? ''}, in spite of ${guard}` }
       : one;
   });

@@ -54,12 +54,31 @@ export function repositoriesIn(
   const cloned = new Set(
     (around?.remotes ?? []).flatMap((url) => ['argocd', 'flux'].map((tool) => `${tool} ${repositoryOf(url)}`)),
   );
-  const own = [...known.keys()].filter((name) => cloned.has(name));
+  const [same, forked] = [(name: string) => name, withoutOwner].map((keyOf) =>
+    [...known.keys()].filter((name) => [...cloned].some((one) => keyOf(one) === keyOf(name))),
+  ) as [string[], string[]];
+  // a fork has the name of its repository, and another owner
+  const own = same.length > 0 ? same : forked.filter((name) => known.get(name)?.folders.size);
   // of a source that no file describes, only its folders can tell
   const open = new Map([...known].filter(([name]) => !described.has(name)));
   const here = new Set([...(own.length > 0 ? own : likelyHere(known)), ...likelyHere(open)]);
   const isHere = (deployment: Deployment): boolean => deployment.repository === '' || here.has(nameOf(deployment));
-  return { isHere, notSeen: notSeenIn(all, isHere, layout) };
+  const guessed =
+    own.length > 0
+      ? []
+      : all.filter(({ deployment }) => here.has(nameOf(deployment)) && described.has(nameOf(deployment)));
+  const names = [...new Set(guessed.map(({ deployment }) => nameOf(deployment).replace('flux ', '')))];
+  const guess = guessed.slice(0, names.length > 1 ? 1 : 0).map(({ by: { file, line } }) => ({
+    file,
+    line,
+    reason: `no git remote tells which repository this is. drctl takes ${listed(names)} for it, since their folders are here. If that is wrong: git remote add upstream URL`,
+  }));
+  return { isHere, notSeen: [...guess, ...notSeenIn(all, isHere, layout)] };
+}
+
+/** `flux fleet` of `flux acme/fleet`. */
+function withoutOwner(name: string): string {
+  return name.replace(/ .*\//, ' ');
 }
 
 function isAnywhere(path: string): boolean {

@@ -1,3 +1,4 @@
+import { belowAmong } from './below.ts';
 import { installedAmong } from './chart-folders.ts';
 import { deploymentsOf, labelOf } from './deployments.ts';
 import type { Manifest, Owner } from './manifest.ts';
@@ -21,8 +22,10 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
   const wereDeployed = sameAsOneOf(deployed);
   const haveOwner = sameAsOneOf(deployed.filter(({ owner }) => owners.has(owner?.label)));
   const isInstalled = installedAmong(after);
-  const isLeft = (one: Manifest): boolean =>
+  const isUnread = (one: Manifest): boolean =>
     !isManaged(one.owner) && haveOwner(one) && !(one.unrendered && isInstalled(one.unrendered.folder));
+  const outdated = belowReplaced(after, isUnread);
+  const isLeft = (one: Manifest): boolean => isUnread(one) || outdated.has(one);
   return {
     before: pruningAsIn(
       after,
@@ -31,6 +34,22 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
     after: after.filter((one) => !isLeft(one)),
     isLeftBehind: sameAsOneOf(after.filter(isLeft)),
   };
+}
+
+/** What only the old definition of an owner deploys, where a new one has taken its place and the old file is still there. */
+function belowReplaced(after: readonly Manifest[], isUnread: (one: Manifest) => boolean): ReadonlySet<Manifest> {
+  const deployers = after.filter((one) => one.deploys);
+  const live = new Set(deployers.filter(({ owner }) => isManaged(owner)).map(labelOf));
+  const old = deployers.filter((one) => isUnread(one) && live.has(labelOf(one)));
+  if (old.length === 0) return new Set();
+  const below = belowAmong(after);
+  const used = new Set(
+    deployers.filter((one) => !isUnread(one) && old.some((was) => labelOf(was) === labelOf(one))).flatMap(below),
+  );
+  const found = new Set(old.flatMap(below).filter((one) => !used.has(one)));
+  // a Set gives what is added while it is read
+  for (const one of found) for (const next of below(one)) found.add(next);
+  return found;
 }
 
 /** An owner that begins to prune with this change may do so before it sees what the change takes away. */

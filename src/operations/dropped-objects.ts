@@ -64,12 +64,44 @@ export async function syncedFirst(before: Scan, after: Scan): Promise<Leaving[]>
   const files = await filesLeft([...changed].flatMap(below), after);
   return [...changed].flatMap((owner) =>
     below(owner)
-      .filter((one) => !files.has(one.file) && (one.installs !== undefined || takenFrom(one) !== undefined))
+      .filter((one) => one.installs !== undefined || takenFrom(one) !== undefined)
+      .filter(hasLeft(owner, before, after, files))
       .map((manifest) => ({
         manifest,
         because: `${labelOf(owner)} can first sync its old folder, which no longer has it${owner.kind === 'Application' ? ' (if nothing is left there, only with allowEmpty or by hand)' : ''}`,
       })),
   );
+}
+
+/** Tells what the old folders of an owner no longer come to. Where one was not read again, only `files`, those that are left, can tell. */
+function hasLeft(owner: Manifest, before: Scan, after: Scan, files: ReadonlySet<string>): (one: Manifest) => boolean {
+  const [were, are] = [before, after].map(({ placements }) => {
+    const built = deploymentsOf(owner).map((old) => placements.get(owner.root)?.builtBy(old));
+    return built.includes(undefined) ? undefined : new Set(built.flatMap((all = []) => all.map(nameOf)));
+  });
+  return (one) => (were && are && !one.made ? were.has(nameOf(one)) && !are.has(nameOf(one)) : !files.has(one.file));
+}
+
+/** As kustomize builds it, before Flux fills in a variable. */
+function nameOf({ kind, name, unfilled }: Manifest): string {
+  return `${kind} ${unfilled?.replace(/^[^/]*\//, '') ?? name}`;
+}
+
+/** An owner that lies in its own folder, and no longer finds itself there, prunes itself. Its file is still in the repository. */
+export function droppedByItself(before: Scan, after: Scan): Leaving[] {
+  const keyOf = ({ root, file, kind, name }: Manifest): string => [root, file, kind, name].join('\0');
+  const later = Map.groupBy(
+    after.manifests.filter((one) => one.deploys),
+    keyOf,
+  );
+  return before.manifests
+    .filter((one) => one.deploysItself && !isPutAway(one))
+    .filter((one) => later.get(keyOf(one))?.every((now) => !now.deploysItself && !isManaged(now.owner)))
+    .flatMap((one) => {
+      const [owner] = deploymentsOf(one).map((deployment) => deployment.owner);
+      const because = 'it is no longer in the folder that it deploys, and so prunes itself';
+      return owner && (owner.tool === 'argocd' || owner.prunes) ? [{ manifest: { ...one, owner }, because }] : [];
+    });
 }
 
 /** An ApplicationSet deletes an Application that it no longer makes, also where another set makes one of that name for another cluster. */

@@ -137,7 +137,7 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
     .filter(({ manifests }) => manifests.length > 1);
   // who names one namespace for all says that they go to one place
   const whyApart = input.namespace === undefined ? apartIn(collisions, scan.manifests) : () => undefined;
-  const whyTwice = (one: Manifest): string | undefined => scan.whyTwice.get(one.root)?.(one);
+  const whyTwice = (one: Manifest): string | undefined => scan.placements.get(one.root)?.whyTwice(one);
   const judging = { strict: input.strict, whyApart, whyTwice, hintOf: beginningsAmong(scan.manifests) };
   const duplicates = collisions
     .flatMap((collision) => certainParts(collision, whyApart))

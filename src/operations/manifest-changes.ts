@@ -18,7 +18,6 @@ import {
   prunedOf,
   redirectionOf,
   takenFrom,
-  withNamespaces,
   type Pruned,
   type Redirection,
 } from '../duplicates/prune.ts';
@@ -26,13 +25,14 @@ import { releasesIn, renamedReleases, uninstalled } from '../duplicates/releases
 import { openSetsBetween } from '../duplicates/resource-sets.ts';
 import { readElsewhere, revisedAmong } from '../duplicates/revisions.ts';
 import { isManaged } from '../duplicates/managed.ts';
-import { isSet, narrowedSets } from '../duplicates/sets.ts';
+import { narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
-import { droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
+import { droppedByItself, droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
+import { withOwners } from './taken-along.ts';
 import { fewerIn, filesLeft, goneDependencies, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
@@ -129,11 +129,12 @@ async function judgedChanges(
   const broken = new Set(found.removed.filter(({ file }) => unreadable.has(file)));
   const abandoned = abandonedIn(earlier, later);
   const removed = found.removed.filter((one) => isPrunable(one) && !unused.has(one) && !broken.has(one));
-  const applications = await redirected(found.kept, before, after, surroundings);
+  const applications = redirected(found.kept, surroundings);
   const leaving = [
     ...leavingObjects(applications, before, after, surroundings),
     ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
+    ...droppedByItself(earlier, later),
     ...(await syncedFirst(before, after)),
   ];
   const gone = [...moved.map((one) => one.before), ...removed];
@@ -203,46 +204,6 @@ async function forced(kept: readonly Move[], before: Scan, after: Scan): Promise
   return moves.flatMap((one) => madeAnew(one.after, earlier.get(one.before), later.get(one.after)));
 }
 
-/**
- * What an owner deployed goes or stays with the owner, whatever becomes of its folder. It goes where the owner has a finalizer or prunes.
- * `judged` have a new owner or a second one, and stay as they were found. What takes data along comes first.
- */
-async function withOwners(before: Scan, found: readonly Pruned[], judged: ReadonlySet<Manifest>): Promise<Pruned[]> {
-  const below = belowAmong(before.manifests);
-  // an owner that is kept goes on pruning what leaves its folder
-  const owned = new Set(
-    found
-      .filter(({ guard }) => guard === undefined)
-      .flatMap(({ manifest }) => below(manifest).filter((one) => one !== manifest)),
-  );
-  // a Set and a Map also give what is added while they are read
-  for (const one of owned) for (const next of below(one)) owned.add(next);
-  const values = await valuesOf([...owned], before);
-  const isTop = ({ manifest }: Pruned): boolean =>
-    !owned.has(manifest) || judged.has(manifest) || below(manifest).includes(manifest);
-  const all = new Map(found.filter(isTop).map((one) => [one.manifest, one]));
-  for (const { manifest, takes, guard } of all.values()) {
-    if (guard !== undefined || (takes === undefined && !isSet(manifest))) continue;
-    for (const one of below(manifest))
-      if (!all.has(one) && !judged.has(one) && (hasPlainName(one) || one.deploys))
-        all.set(one, prunedOf(one, values.get(one), `it goes with ${labelOf(manifest)}`, true));
-  }
-  // one file may be reached in two ways
-  const rows = Map.groupBy(all.values(), ({ manifest: { root, file, kind, namespace, name, owner }, guard }) =>
-    [root, file, kind, namespace, name, owner?.home, owner?.server, guard].join('\0'),
-  );
-  return withNamespaces([...rows.values()].flatMap((same) => same.slice(0, 1))).toSorted(
-    (a, b) => rankOf(a) - rankOf(b),
-  );
-}
-
-/** Data itself, then what takes something along; what is kept comes last. */
-function rankOf({ manifest: { kind }, takes, guard }: Pruned): number {
-  if (guard !== undefined && !guard.endsWith('=confirm')) return 3;
-  if (takes === undefined) return 2;
-  return kind === 'PersistentVolumeClaim' || kind === 'Namespace' ? 0 : 1;
-}
-
 /** What they make is not known here. */
 function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
   const releases = releasesIn(manifests).map((one) => JSON.stringify(one.made));
@@ -254,21 +215,17 @@ const ELSEWHERE = 'it goes to another cluster, and its data does not go with it'
 const GONE = 'its manifest is gone';
 const LEFT_BEHIND = 'nothing deploys its manifest any more';
 
-async function redirected(
-  kept: readonly Move[],
-  before: Scan,
-  after: Scan,
-  surroundings: Surroundings,
-): Promise<RedirectedApplication[]> {
+function redirected(kept: readonly Move[], surroundings: Surroundings): RedirectedApplication[] {
   const both = kept.filter(
     ({ after: one }) => one.group === 'argoproj.io' && one.kind === 'Application' && one.name !== PATCHED_NAME,
   );
-  const earlier = await valuesOf([...new Set(both.map((one) => one.before))], before);
-  const later = await valuesOf([...new Set(both.map((one) => one.after))], after);
   return [...Map.groupBy(both, (one) => identityKey(one.after, surroundings)).values()].flatMap((moves) => {
-    const targets = (side: 'before' | 'after', values: ReadonlyMap<Manifest, unknown>): Defined[] =>
-      [...new Set(moves.map((one) => one[side]))].map((one) => ({ one, target: targetOf(values.get(one)) }));
-    return changedDefinitions(targets('before', earlier), targets('after', later));
+    const targets = (side: 'before' | 'after'): Defined[] =>
+      [...new Set(moves.map((one) => one[side]))].map((one) => ({
+        one,
+        target: applicationTargetOf(one.deploys ?? {}),
+      }));
+    return changedDefinitions(targets('before'), targets('after'));
   });
 }
 
@@ -302,10 +259,6 @@ function nearestTo([changed]: readonly Defined[], all: readonly Defined[]): read
     foldersAround(one.file).filter((folder) => folders.includes(folder)).length;
   const most = Math.max(...all.map(shared));
   return all.filter((one) => shared(one) === most);
-}
-
-function targetOf(value: unknown): ApplicationTarget {
-  return applicationTargetOf((value ?? {}) as Readonly<Record<string, unknown>>);
 }
 
 /** What an Application had from its old source and not from its new one: tracked under its name, and no longer wanted. */

@@ -49,7 +49,7 @@ export interface Scan {
   /** Owners that read a folder which is not there (place.ts). */
   readonly stuck: ReadonlySet<string>;
   /** By root. */
-  readonly whyTwice: ReadonlyMap<string, Placement['whyTwice']>;
+  readonly placements: ReadonlyMap<string, Pick<Placement, 'whyTwice' | 'builtBy'>>;
   readonly files: readonly ManifestFile[];
   readonly objects: number;
   readonly reread: (file: string) => Promise<string>;
@@ -68,7 +68,7 @@ interface Gathered {
   readonly fetched: string[];
   readonly unread: Unread[];
   readonly stuck: Set<string>;
-  readonly whyTwice: Map<string, Placement['whyTwice']>;
+  readonly placements: Map<string, Pick<Placement, 'whyTwice' | 'builtBy'>>;
   readonly files: Map<string, ManifestFile>;
   objects: number;
 }
@@ -84,7 +84,7 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles):
     fetched: [],
     unread: [],
     stuck: new Set(),
-    whyTwice: new Map(),
+    placements: new Map(),
     files: new Map(),
     objects: 0,
   };
@@ -159,7 +159,7 @@ async function scanRoot(
     into.ignored.push({ file, line, reason: `${kind} was printed by a cluster, and nothing here deploys it` });
   into.unreadable.push(...placement.problems);
   for (const one of placement.unread) into.unread.push(one);
-  into.whyTwice.set(root, placement.whyTwice);
+  into.placements.set(root, { whyTwice: placement.whyTwice, builtBy: placement.builtBy });
   for (const one of placement.stuck) into.stuck.add(one);
   for (const one of placement.idle) {
     // a folder that is there and has no manifest is deployed as it is: empty

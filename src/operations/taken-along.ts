@@ -1,0 +1,74 @@
+import { belowAmong } from '../duplicates/below.ts';
+import { labelOf } from '../duplicates/deployments.ts';
+import { hasPlainName } from '../duplicates/identity.ts';
+import { isManaged } from '../duplicates/managed.ts';
+import type { Manifest } from '../duplicates/manifest.ts';
+import { placeIn, prunedOf, takenFrom, withNamespaces, type Pruned } from '../duplicates/prune.ts';
+import { isSet } from '../duplicates/sets.ts';
+import { valuesOf, type Scan } from './scan-manifests.ts';
+
+/**
+ * What an owner deployed goes or stays with the owner, whatever becomes of its folder. It goes where the owner has a finalizer or prunes. A Namespace
+ * takes along the data and the owners in it. `judged` have a new owner or a second one, and stay as they were found. What takes data along comes first.
+ */
+export async function withOwners(
+  before: Scan,
+  found: readonly Pruned[],
+  judged: ReadonlySet<Manifest>,
+): Promise<Pruned[]> {
+  const below = belowAmong(before.manifests);
+  const inside = insideAmong(before.manifests);
+  // an owner that is kept goes on pruning what leaves its folder
+  const deleted = found.filter(({ guard }) => guard === undefined).map(({ manifest }) => manifest);
+  const owned = new Set(deleted.flatMap((manifest) => below(manifest).filter((one) => one !== manifest)));
+  // a Set and a Map also give what is added while they are read
+  for (const one of owned) for (const next of below(one)) owned.add(next);
+  const reached = new Set([...owned, ...deleted.flatMap(inside)]);
+  for (const one of reached) for (const next of [...below(one), ...inside(one)]) reached.add(next);
+  const values = await valuesOf([...reached], before);
+  const isTop = ({ manifest }: Pruned): boolean =>
+    !owned.has(manifest) || judged.has(manifest) || below(manifest).includes(manifest);
+  const all = new Map(found.filter(isTop).map((one) => [one.manifest, one]));
+  for (const { manifest, takes, guard } of all.values()) {
+    if (guard !== undefined || (takes === undefined && !isSet(manifest))) continue;
+    const because = `it goes with ${labelOf(manifest)}`;
+    for (const one of below(manifest))
+      if (!all.has(one) && !judged.has(one) && (hasPlainName(one) || one.deploys))
+        all.set(one, prunedOf(one, values.get(one), because, true));
+    for (const one of inside(manifest).filter((each) => !all.has(each))) {
+      const { guard: _, ...pruned } = prunedOf(one, values.get(one), `it goes with Namespace ${manifest.name}`);
+      all.set(one, pruned);
+    }
+  }
+  const rows = Map.groupBy(all.values(), rowOf);
+  return withNamespaces([...rows.values()].flatMap((same) => same.slice(0, 1))).toSorted(
+    (a, b) => rankOf(a) - rankOf(b),
+  );
+}
+
+/** Gives the deployed data and owners in a Namespace; nothing for all other kinds. */
+function insideAmong(manifests: readonly Manifest[]): (namespace: Manifest) => readonly Manifest[] {
+  const weighty = manifests.filter(
+    (one) =>
+      isManaged(one.owner) &&
+      hasPlainName(one) &&
+      one.namespace !== undefined &&
+      !['Namespace', 'CustomResourceDefinition', 'GitRepository'].includes(one.kind) &&
+      (one.deploys ?? one.installs ?? takenFrom(one)) !== undefined,
+  );
+  const byPlace = Map.groupBy(weighty, (one) => placeIn(one, one.namespace));
+  return (one) => (one.kind === 'Namespace' && one.group === '' ? (byPlace.get(placeIn(one, one.name)) ?? []) : []);
+}
+
+/** One object may be reached in two ways. Files that nobody deploys may be for different clusters. */
+function rowOf({ manifest, guard }: Pruned): string {
+  const { file, group, kind, namespace, name, owner } = manifest;
+  return [placeIn(manifest, namespace), isManaged(owner) ? '' : file, group, kind, name, guard].join('\0');
+}
+
+/** Data itself, then what takes something along; what is kept comes last. */
+function rankOf({ manifest: { kind }, takes, guard }: Pruned): number {
+  if (guard !== undefined && !guard.endsWith('=confirm')) return 3;
+  if (takes === undefined) return 2;
+  return kind === 'PersistentVolumeClaim' || kind === 'Namespace' ? 0 : 1;
+}

@@ -1,0 +1,141 @@
+import { execFileSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import {
+  application,
+  changesOf,
+  commitIn,
+  findingsOf,
+  flux,
+  folderOf,
+  manifest,
+  reportIn,
+  type Files,
+} from './folder.ts';
+
+const claim = (name: string, namespace = 'influxdb'): string =>
+  manifest('v1', 'PersistentVolumeClaim', name, namespace);
+const cascading = (name: string, path: string, extra = ''): string =>
+  application(name, path, extra).replace('  name:', '  finalizers: [resources-finalizer.argocd.argoproj.io]\n  name:');
+const listing = (...paths: string[]): string => `resources: [${paths.join(', ')}]\n`;
+const LOST = 'deletes PersistentVolumeClaim data';
+
+describe.each([application, flux])('an owner that gets another path can first sync the old one (%#)', (owner) => {
+  const before = { 'own.yaml': owner('db', 'base'), 'base/kustomization.yaml': listing('a.yaml', 'b.yaml') };
+  const files = { ...before, 'base/a.yaml': `${claim('logs')}---\n${claim('data')}`, 'base/b.yaml': claim('more') };
+  const east = { 'own.yaml': owner('db', 'east'), 'east/kustomization.yaml': listing('../base', 'c.yaml') };
+
+  it.each<[string, Files, string[]]>([
+    ['a document leaves its file', { 'base/a.yaml': claim('logs'), 'east/c.yaml': claim('data') }, ['data']],
+    [
+      'a file leaves the list',
+      { 'base/kustomization.yaml': listing('a.yaml'), 'east/c.yaml': claim('more') },
+      ['more'],
+    ],
+    ['nothing leaves', { 'east/c.yaml': claim('new') }, []],
+  ])('%s', async (_, change, lost) => {
+    const found = await changesOf(files, { ...files, ...east, ...change });
+    expect(found.filter((one) => one.startsWith('deletes'))).toEqual(
+      lost.map((name) => `deletes PersistentVolumeClaim ${name}`),
+    );
+  });
+});
+
+it.each([cascading, flux])('a root that its own kustomization no longer names prunes itself (%#)', async (owner) => {
+  const files = { 'apps/root/own.yaml': owner('root', 'apps'), 'apps/root/kustomization.yaml': listing('own.yaml') };
+  const before = { ...files, 'apps/kustomization.yaml': listing('root', 'db.yaml'), 'apps/db.yaml': claim('data') };
+  expect(await changesOf(before, { ...before, 'apps/kustomization.yaml': listing('db.yaml') })).toContain(LOST);
+  expect(await changesOf(before, { ...before, 'apps/kustomization.yaml': listing('db.yaml', 'root') })).toEqual([]);
+});
+
+describe('a JSON patch of an ApplicationSet', () => {
+  const spec = { source: { path: 'db' }, destination: { namespace: 'shop' } };
+  const set = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'ApplicationSet',
+    metadata: { name: 'all', namespace: 'argocd' },
+    spec: { generators: [{ list: { elements: [{}] } }], template: { metadata: { name: 'db' }, spec } },
+  };
+  const files = { 'apps/set.yaml': JSON.stringify(set), 'db/c.yaml': claim('data') };
+  const sentTo = (value: string): Files => {
+    const patch = JSON.stringify([{ op: 'replace', path: '/spec/template/spec/destination/namespace', value }]);
+    const patches = [{ target: { kind: 'ApplicationSet' }, patch }];
+    return { ...files, 'apps/kustomization.yaml': JSON.stringify({ resources: ['set.yaml'], patches }) };
+  };
+
+  it('redirects only where it changes the place', async () => {
+    expect(await changesOf({ ...files, 'apps/kustomization.yaml': listing('set.yaml') }, sentTo('shop'))).toEqual([]);
+    expect(await changesOf(sentTo('shop'), sentTo('other'))).toContain('redirects db');
+  });
+});
+
+describe('a Namespace that is deleted', () => {
+  it('takes along an owner in it, and what that has deployed elsewhere', async () => {
+    const after = {
+      'root.yaml': flux('root', 'apps'),
+      'apps/db.yaml': flux('db', 'db').replace('namespace: flux-system', 'namespace: team'),
+      'db/c.yaml': claim('data'),
+    };
+    expect(await changesOf({ ...after, 'apps/ns.yaml': manifest('v1', 'Namespace', 'team') }, after)).toContain(LOST);
+  });
+
+  it.each([
+    ["{argocd.argoproj.io/tracking-id: 'a:/Namespace:/influxdb'}", true],
+    ['{team: a}', false],
+  ])('may have no manifest, where its Application gives it the annotations %s', async (marks, isLost) => {
+    const after = {
+      'root.yaml': application('root', 'apps'),
+      'apps/b.yaml': application('b', 'b'),
+      'b/c.yaml': claim('data'),
+    };
+    const owner = cascading('a', 'a', `    managedNamespaceMetadata: {annotations: ${marks}}\n`);
+    const before = { ...after, 'apps/a.yaml': owner, 'a/x.yaml': manifest('v1', 'ConfigMap', 'x') };
+    expect((await changesOf(before, after)).includes(LOST)).toBe(isLost);
+  });
+});
+
+it('an owner with a new definition deletes what only its old one deployed, and sends it nowhere', async () => {
+  const root = folderOf({});
+  const old = {
+    'old/kustomization.yaml': listing('db.yaml'),
+    'old/db.yaml': flux('db', 'v1'),
+    'v1/c.yaml': claim('data'),
+  };
+  const rest = {
+    ...old,
+    'clusters/a/own.yaml': flux('root', 'clusters/a'),
+    'v2/x.yaml': manifest('v1', 'ConfigMap', 'x'),
+  };
+  commitIn(root, { ...rest, 'clusters/a/kustomization.yaml': listing('own.yaml', '../../old') });
+  commitIn(root, {
+    ...rest,
+    'clusters/a/kustomization.yaml': listing('own.yaml', 'db.yaml'),
+    'clusters/a/db.yaml': flux('db', 'v2'),
+  });
+  const { changes } = await reportIn(root, { changedSince: 'HEAD~1..HEAD' });
+  expect(changes?.pruned.map(({ because }) => because)).toEqual(['nothing deploys its manifest any more']);
+});
+
+it('an Application that takes the name of the one above it is a duplicate', async () => {
+  const files = {
+    'root.yaml': application('root', 'apps'),
+    'apps/a.yaml': application('root', 'db'),
+    'db/c.yaml': claim('data'),
+  };
+  const made = { ...files, 'apps/a.yaml': application('mid', 'mid'), 'mid/a.yaml': application('root', 'db') };
+  expect(await findingsOf(made)).toEqual([expect.stringMatching(/^duplicate Application argocd\/root/)]);
+});
+
+it.each([
+  ['https://example.com/me/fleet.git', 0, 0],
+  ['/srv/copy', 1, 1],
+])('a clone of %s, beside a private repository with the same folders', async (url, duplicates, guesses) => {
+  const source = (name: string): string =>
+    `apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: ${name}}\nspec: {url: 'https://example.com/acme/${name}'}\n---\n` +
+    flux(name, 'apps').replace('name: flux-system}}', `name: ${name}}}`);
+  const root = folderOf({});
+  commitIn(root, { 'a.yaml': source('fleet'), 'b.yaml': source('private'), 'apps/c.yaml': claim('data') });
+  execFileSync('git', ['remote', 'add', 'origin', url], { cwd: root });
+  const report = await reportIn(root, {});
+  expect(report.duplicates).toHaveLength(duplicates);
+  expect(report.notSeen.filter(({ reason }) => reason.includes('no git remote tells'))).toHaveLength(guesses);
+});
