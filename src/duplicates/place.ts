@@ -78,15 +78,10 @@ export function place(all: Written): Placement {
   const switchedOff = switchedOffIn(found, parts, covered, isHere, kustomizations);
   const placed: Manifest[] = [];
   const inCluster = withCluster(clustersIn(found, parts, isHere));
+  const isOn = (one: Manifest): boolean => !switchedOff.has(one);
   const queue: Arrival[] = parts.tops
     .filter((top) => !covered.has(top))
-    .map((top) => ({
-      objects: parts
-        .appliedFrom(top)
-        .filter((one) => !switchedOff.has(one))
-        .map(inCluster),
-      owner: parts.builderOf(top),
-    }));
+    .map((top) => ({ objects: parts.appliedFrom(top).filter(isOn).map(inCluster), owner: parts.builderOf(top) }));
   const begun = new Set<string>();
   const reached = new Set<string>();
   const stuck = new Set<string>();
@@ -146,7 +141,7 @@ export function place(all: Written): Placement {
     whyTwice: (one) =>
       takenUpTwice(one, foldersOf(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
     problems: parts.problems(),
-    notSeen: [...notSeen, ...missing.notSeen(), ...unreadNamed, ...parts.notSeen(), ...switchedOff.notSeen],
+    notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed],
   };
 }
 

@@ -145,7 +145,7 @@ function notSeenOf(unread: readonly Unread[], sources: readonly Manifest[]): Not
       FILTERS.filter((field) => mapOf(deploys?.['spec'])[field] !== undefined).map((field) => ({
         file,
         line,
-        reason: `drctl does not apply its ${field}. Flux deletes what is no longer among its files`,
+        reason: `drctl does not apply spec.${field}. Flux deletes what is no longer among its files`,
       })),
     ),
     ...[...files].map((file) => ({ file, line: 1, reason: 'drctl does not run Jsonnet' })),
