@@ -43,6 +43,7 @@ interface Way {
 const DELETED = (was: Thing): ObjectEvent => ({ was });
 const ALONG = 'takes them along when it is deleted';
 const FORCES = 'deletes them and makes them anew when a commit changes what cannot be changed (force)';
+const CLEANED = 'is deleted by itself after it has ended, and takes them along';
 const PRUNES = 'prunes what has left Git';
 
 /** What the next commit leaves out, nobody knows: as after another source, all counts that is not protected. */
@@ -85,7 +86,19 @@ const WAYS: readonly Way[] = [
     event: (was) => with_(was, { replicas: 0 }),
   },
   { group: 'apps', kind: 'StatefulSet', how: ALONG, event: DELETED },
+  { group: 'batch', kind: 'Job', how: CLEANED, event: cleanedUp },
+  { group: 'argoproj.io', kind: 'Workflow', how: CLEANED, event: cleanedUp },
 ];
+
+/** Its controller deletes it some time after it has ended, or when its CronJob has newer ones. */
+function cleanedUp(was: Thing): ObjectEvent {
+  const hasLimit = ['ttlSecondsAfterFinished', 'ttlStrategy'].some(
+    (field) => fieldOf(was.object, 'spec', field) !== undefined,
+  );
+  return hasLimit || was.object.metadata.ownerReferences?.some(({ kind }) => kind.startsWith('Cron'))
+    ? { was }
+    : { was, is: was };
+}
 
 /** Only where its last comparison has found something to prune. */
 function prunedByHand(was: Thing): ObjectEvent {

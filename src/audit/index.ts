@@ -10,6 +10,7 @@ import { CANNOT_SEE, type KubeObject, type KubeReader, type ReadWorld } from '..
 import { accidentsIn } from './accidents.ts';
 import { type Gap, hiddenKindsOf, isExtra, sentencesOf } from './gaps.ts';
 import { withoutHandMarks } from './hand-marks.ts';
+import { withoutOldLabels } from './let-go.ts';
 import { narrowed } from './narrowed.ts';
 import { type AuditRead, READS } from './reads.ts';
 import type { AuditRule } from './rule.ts';
@@ -19,6 +20,7 @@ import { circles } from './rules/circles.ts';
 import { collisions } from './rules/collisions.ts';
 import { deletions } from './rules/deletions.ts';
 import { janitors } from './rules/janitors.ts';
+import { lostClaims } from './rules/lost-claims.ts';
 import { manifests } from './rules/manifests.ts';
 import { replacedDisks } from './rules/replaced-disks.ts';
 import { scalings } from './rules/scalings.ts';
@@ -39,6 +41,7 @@ export const AUDIT_RULES: readonly AuditRule[] = [
   backups,
   writeBacks,
   replacedDisks,
+  lostClaims,
   leavings,
   postponements,
   orphans,
@@ -123,6 +126,7 @@ async function readFrom(world: ReadWorld): Promise<{ view: ClusterView | undefin
     ...READS.map((read) => without(read, () => all(read, kube))),
   ]);
   for (const object of rest.flat()) view?.put({ endpoint: 'cluster', object });
+  if (view) for (const thing of withoutOldLabels(view)) view.put(thing);
   const marks = {
     ...claims,
     tells: 'whether a mark that keeps an object is from Git, or was added by hand',

@@ -25,7 +25,7 @@ export function strangerOf(thing: Thing, view: ClusterView, hidden: Hidden): Str
     if (isSpared || isThere(view, hidden, 'argoproj.io', 'Application', application.replace(/^.*_/, '')))
       return undefined;
     return {
-      text: `Application ${application} of an Argo CD on another cluster prunes or deletes them, if it still exists`,
+      text: `Application ${application} has marked them, and is not on this cluster. If an Argo CD elsewhere has it, it can delete them`,
       isByGit: true,
     };
   }
@@ -35,7 +35,7 @@ export function strangerOf(thing: Thing, view: ClusterView, hidden: Hidden): Str
     if (isSpared || isThere(view, hidden, 'kustomize.toolkit.fluxcd.io', 'Kustomization', kustomization))
       return undefined;
     return {
-      text: `Kustomization ${kustomization} of a Flux on another cluster prunes or deletes them, if it still exists`,
+      text: `Kustomization ${kustomization} has marked them, and is not on this cluster. If a Flux elsewhere has it, it can delete them`,
       isByGit: true,
     };
   }

@@ -14,8 +14,8 @@ const FLUX = { 'kustomize.toolkit.fluxcd.io/name': 'apps', 'kustomize.toolkit.fl
 
 describe('who could delete a claim, though no object of this cluster says so', () => {
   it.each([
-    ['an Argo CD elsewhere', { annotations: TRACKED }, 'Application hub of an Argo CD on another cluster'],
-    ['a Flux elsewhere', { labels: FLUX }, 'Kustomization apps of a Flux on another cluster'],
+    ['an Argo CD elsewhere', { annotations: TRACKED }, 'Application hub has marked them, and is not on this cluster'],
+    ['a Flux elsewhere', { labels: FLUX }, 'Kustomization apps has marked them, and is not on this cluster'],
     ['Helm', { annotations: RELEASE }, '"helm uninstall wiki -n shop"'],
   ])('%s', async (_what, marks, by) => {
     const [found] = await weaknessesIn(...claimed('data', 'Delete', marks));
@@ -148,4 +148,38 @@ describe('marks that keep less than they seem to', () => {
     const by = await byOf(app, ...writtenBy('kubectl-annotate', { 'argocd.argoproj.io/sync-options': 'Prune=false' }));
     expect(by.length > 0).toBe(isTold);
   });
+});
+
+it.each([
+  ['shop_data__PersistentVolumeClaim', 'True', 2],
+  ['shop_other__ConfigMap', 'True', 0],
+  ['shop_other__ConfigMap', 'False', 2],
+])(
+  'a Kustomization that lists %s, and whose Ready is %s, can delete a claim with its labels in %i ways',
+  async (id, ready, ways) => {
+    const status = { inventory: { entries: [{ id, v: 'v1' }] }, conditions: [{ type: 'Ready', status: ready }] };
+    const apps = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', {
+      spec: { prune: true },
+      status,
+    });
+    const found = await weaknessesIn(apps, ...claimed('data', 'Delete', { labels: FLUX }));
+    expect(found.find(({ id: name }) => name === 'deletion shop')?.by).toHaveLength(ways);
+  },
+);
+
+it.each([
+  [
+    { ttlSecondsAfterFinished: 60 },
+    ['Job shop/import is deleted by itself after it has ended, and takes them along: 1 disk'],
+  ],
+  [{}, []],
+])('a Job with %j that owns a claim', async (spec, by) => {
+  const job = make('batch/v1 Job shop/import', { spec });
+  const [found] = await weaknessesIn(job, ...claimed('data', 'Delete', { owners: [job] }));
+  expect(found?.by).toEqual(by);
+});
+
+it('a claim whose PersistentVolume is gone is a danger', async () => {
+  const claim = make('v1 PersistentVolumeClaim shop/data', { spec: { volumeName: 'gone' }, status: { phase: 'Lost' } });
+  expect(await weaknessesIn(claim)).toMatchObject([{ id: 'lost shop', severity: 'data' }]);
 });

@@ -1,3 +1,4 @@
+import { hasWayBack } from '../../changes/index.ts';
 import { counted } from '../../model/counted.ts';
 import type { Json } from '../../model/json.ts';
 import { changesOf, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
@@ -85,12 +86,16 @@ function planCard(plan: Plan, target: string, differences: readonly string[]): C
         .map((step) => `${step.id}: ${effectText(step)}`),
     ],
     evidence: [],
-    reversible:
-      plan.summary.destructive > 0
-        ? 'Not all of it: what is deleted stays deleted'
-        : 'drctl undo, step by step; the report says how to undo the rest',
+    reversible: reversibleOf(plan),
     whenNo: 'Changes nothing',
   };
+}
+
+function reversibleOf(plan: Plan): string {
+  if (plan.summary.destructive > 0) return 'Not all of it: what is deleted stays deleted';
+  const steps = stepsOf(plan).filter(({ effect }) => effect !== 'satisfied');
+  const isFinal = steps.every((step) => step.effect === 'changes' && !changesOf(step).some((one) => hasWayBack(one)));
+  return isFinal ? 'Not by drctl' : 'drctl undo, step by step; the report says how to undo the rest';
 }
 
 function newServerQuestion(servers: readonly string[], target: string): Ask {
