@@ -72,17 +72,10 @@ function exitCodeFor(report: DuplicatesReport, strict: boolean): number {
   return report.unreadable.some((one) => !one.passes) ? EXIT_CODES.usage.code : EXIT_CODES.done.code;
 }
 
-function toAgreeIn({
-  moved,
-  applications,
-  pruned,
-  unaccounted,
-  stayers,
-  templates,
-  unread,
-  mended,
-  waiting,
-}: NonNullable<DuplicatesReport['changes']>): number {
-  const deleted = pruned.filter(({ guard }) => guard === undefined);
-  return [moved, applications, deleted, unaccounted, stayers, templates, unread, mended, waiting].flat().length;
+function toAgreeIn(changes: NonNullable<DuplicatesReport['changes']>): number {
+  const { moved, applications, unaccounted, stayers, templates, unread, mended, waiting } = changes;
+  const deleted = changes.pruned.filter(({ guard }) => guard === undefined);
+  const operated = changes.handedOver.filter(({ isOperated }) => isOperated);
+  return [moved, applications, deleted, operated, unaccounted, stayers, templates, unread, mended, waiting].flat()
+    .length;
 }

@@ -22,9 +22,12 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
   if (!isJsonObject(template)) return { applications: [] };
   const patch = (isJsonObject(spec) ? textOf(spec['templatePatch']) : undefined) ?? '';
   const generated = generatedByAll(generators, searched);
-  const applications = generated.flatMap(({ parameters, notSeen }) =>
+  const applications = generated.flatMap(({ parameters, notSeen, template: own }) =>
     // a list that is not in the input may have a single member: a name without a parameter is then as it should be
-    parameters.map((one) => ({ ...madeOf(template, patch, one), isOneOfMany: notSeen.length > 0 })),
+    parameters.map((one) => ({
+      ...madeOf(mergedWith(template, own, false) as JsonObject, patch, one),
+      isOneOfMany: notSeen.length > 0,
+    })),
   );
   const kinds = [...new Set(generated.flatMap((one) => one.notSeen))];
   const named = applications.map(({ value, isOneOfMany }, index) => applicationOf(set, value, index, isOneOfMany));

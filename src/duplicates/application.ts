@@ -4,7 +4,7 @@ import { isTrue, mapOf, textOf } from './spelled.ts';
 export interface ApplicationTarget {
   readonly destination: { readonly server: string; readonly namespace: string };
   readonly sources: readonly ApplicationSource[];
-  /** Deletes by itself what left its source: `spec.syncPolicy.automated.prune`. */
+  /** Deletes by itself what left its source: `spec.syncPolicy.automated.prune`, unless `enabled` is false. */
   readonly prunes: boolean;
   /** Deletes everything it deployed when it is deleted itself (fact 57). */
   readonly cascades: boolean;
@@ -34,7 +34,7 @@ export function applicationTargetOf(value: Readonly<Record<string, unknown>>): A
       namespace: textOf(destination['namespace']) ?? '',
     },
     sources: sources.map(sourceOf),
-    prunes: isTrue(automated['prune']),
+    prunes: isTrue(automated['prune']) && automated['enabled'] !== false,
     cascades: Array.isArray(finalizers) && finalizers.some((one) => CASCADE.test(textOf(one) ?? '')),
   };
 }

@@ -13,6 +13,8 @@ export interface Deployment {
   readonly owner: Owner;
   /** `owner/name` of Argo CD's, kind and name of Flux's source; `` where none is named here. */
   readonly repository: string;
+  /** Where the source of Flux lives. Tenants often give theirs one name. */
+  readonly sourceNamespace?: string | undefined;
   readonly path: string;
   /** Goes before what the kustomization in the folder says. */
   readonly naming: Partial<Naming>;
@@ -178,6 +180,7 @@ function ofFlux(one: Manifest, spec: JsonObject, label = labelOf(one)): Deployme
     },
     // a patch may name it
     repository: [textOf(source['kind']) ?? [], textOf(source['name']) ?? []].flat().join(' '),
+    sourceNamespace: textOf(source['namespace']) ?? one.namespace,
     path,
     naming: namingOf(spec, 'targetNamespace'),
     components: textsOf(spec['components']),

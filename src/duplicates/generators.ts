@@ -28,13 +28,31 @@ export interface Searched {
 const MOST_PARAMETERS = 10_000;
 
 /** The generators of one set. Where one finds files in a repository, that is this repository: another one that finds none there is empty. */
-export function generatedByAll(generators: readonly Json[], searched: Searched): Generated[] {
+export function generatedByAll(
+  generators: readonly Json[],
+  searched: Searched,
+): (Generated & { readonly template: JsonObject })[] {
   const all = generators.map((one) => {
     const git = mapOf(mapOf(one)['git']);
-    return { url: git['files'] && textOf(git['repoURL']), generated: generatedBy(one, searched) };
+    return {
+      url: git['files'] && textOf(git['repoURL']),
+      generated: { ...generatedBy(one, searched), template: templateOf(one) },
+    };
   });
   const here = new Set(all.flatMap(({ url, generated }) => (url && generated.notSeen.length === 0 ? [url] : [])));
   return all.flatMap(({ url, generated }) => (url && here.has(url) && generated.notSeen.length > 0 ? [] : [generated]));
+}
+
+/** What a generator says in place of the template of its set. Empty fields say nothing (argo-cd docs, applicationset/Template). */
+function templateOf(generator: Json): JsonObject {
+  const withoutEmpty = (fields: JsonObject): JsonObject =>
+    Object.fromEntries(
+      Object.entries(fields).flatMap(([key, one]) =>
+        one === '' || one === null ? [] : [[key, isJsonObject(one) ? withoutEmpty(one) : one]],
+      ),
+    );
+  const own = Object.values(mapOf(generator)).map((one) => mapOf(one)['template']);
+  return withoutEmpty(mapOf(own.find(isJsonObject)));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { dirname, join, normalize } from 'node:path/posix';
-import type { NotRead, Repository } from '../ports/manifest-files.ts';
+import type { Link, NotRead, Repository } from '../ports/manifest-files.ts';
 import { artifactTops } from './artifact-tops.ts';
 import { componentsOf, type Deployment } from './deployments.ts';
 import type { ParameterFile } from './generators.ts';
@@ -25,6 +25,7 @@ export interface Written {
   readonly given: readonly string[];
   /** Files outside of those, read only because something in them deploys their folders. */
   readonly followed: ReadonlySet<string>;
+  readonly links: readonly Link[];
   /** What generators of ApplicationSets read. */
   readonly parameterFiles: readonly ParameterFile[];
   readonly overrides: SourceOverrides;

@@ -174,6 +174,8 @@ const STORAGE =
 const TAKEN: ReadonlyMap<string, string> = new Map([
   ['Namespace.', 'everything in it'],
   ['PersistentVolumeClaim.', 'its volume, unless the reclaim policy is Retain'],
+  ['PersistentVolume.', 'its disk once no claim uses it, unless the reclaim policy is Retain'],
+  ['VolumeSnapshot.snapshot.storage.k8s.io', 'its snapshot, unless the deletion policy is Retain'],
   ['CustomResourceDefinition.apiextensions.k8s.io', 'every object of its kind'],
 ]);
 

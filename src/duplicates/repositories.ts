@@ -37,9 +37,11 @@ export function repositoriesIn(
   const urlOf = sourcesIn(written);
   const described = new Set(urlOf.values());
   const originOf = new Map(written.flatMap(artifactsOf));
-  const nameOf = ({ repository, owner }: Deployment): string => {
+  const nameOf = ({ repository, sourceNamespace, owner }: Deployment): string => {
     const source = originOf.get(repository) ?? repository;
-    return owner.tool === 'flux' ? (urlOf.get(source) ?? `flux ${source}`) : `argocd ${repository}`;
+    return owner.tool === 'flux'
+      ? (urlOf.get(`${source} in ${sourceNamespace}`) ?? urlOf.get(source) ?? `flux ${source}`)
+      : `argocd ${repository}`;
   };
   const all = deployers.flatMap((by) => deploymentsOf(by).map((deployment) => ({ by, deployment })));
   const known = new Map<string, Known>();
@@ -100,7 +102,7 @@ function likelyHere(known: ReadonlyMap<string, Known>): ReadonlySet<string> {
   return here;
 }
 
-/** The repositories of Flux's sources, by kind and name. */
+/** The repositories of Flux's sources, by kind and name, and by these with the namespace. */
 function sourcesIn(manifests: readonly Manifest[]): ReadonlyMap<string, string> {
   const urls = new Map<string, string>();
   for (const one of manifests) {
@@ -108,7 +110,11 @@ function sourcesIn(manifests: readonly Manifest[]): ReadonlyMap<string, string> 
     const { spec } = one.deploys;
     const synced = syncedBy(one);
     const url = synced?.url ?? (isJsonObject(spec) ? textOf(spec['url']) : undefined);
-    if (url !== undefined) urls.set(synced?.source ?? `${one.kind} ${one.name}`, `flux ${repositoryOf(url)}`);
+    if (url === undefined) continue;
+    const source = synced?.source ?? `${one.kind} ${one.name}`;
+    // a kustomization may give it its namespace
+    const keys = one.namespace === undefined ? [source] : [source, `${source} in ${one.namespace}`];
+    for (const key of keys) urls.set(key, `flux ${repositoryOf(url)}`);
   }
   return urls;
 }

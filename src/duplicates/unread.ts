@@ -1,12 +1,12 @@
 import { dirname } from 'node:path/posix';
-import type { NotRead } from '../ports/manifest-files.ts';
-import { componentsOf, labelOf, type Deployment } from './deployments.ts';
+import type { Link, NotRead } from '../ports/manifest-files.ts';
+import { componentsOf, labelOf, repositoryOf, type Deployment } from './deployments.ts';
 import type { Kustomization, Naming } from './kustomization.ts';
 import { listed } from './listed.ts';
 import type { Manifest } from './manifest.ts';
 import { NO_NAMING } from './naming.ts';
 import { readIn, type Parts, type Written } from './parts.ts';
-import { mapOf } from './spelled.ts';
+import { mapOf, textOf } from './spelled.ts';
 
 /**
  * Something that decides what is deployed, and that drctl does not read: a remote base, a chart, Jsonnet, another repository. drctl cannot tell
@@ -34,11 +34,11 @@ export interface Reading {
 export function unreadIn(
   readings: readonly Reading[],
   placed: readonly Manifest[],
-  { kustomizations, files }: Written,
+  { kustomizations, files, links }: Written,
   parts: Parts,
 ): { readonly unread: Unread[]; readonly notSeen: NotRead[] } {
   const byFolder = new Map(kustomizations.map((one) => [one.folder, one]));
-  const jsonnet = files.filter(isJsonnet);
+  const loose = [...files.filter(isJsonnet).map((file) => ({ file, to: '' })), ...links];
   const sources = Map.groupBy(
     placed.filter(({ kind, deploys }) => kind === 'GitRepository' && deploys),
     ({ kind, name }) => `${kind} ${name}`,
@@ -49,14 +49,14 @@ export function unreadIn(
     if (folder === undefined) return [readElsewhereBy(deployment, sources.get(deployment.repository) ?? [])];
     const paths = [...readIn(deployment, folder, parts), ...componentsOf(deployment, folder)];
     const isPlain = deployment.owner.tool === 'argocd' && !parts.isKustomization(folder) && !parts.isChart(folder);
-    return [...fetchedBelow(paths, deployment, byFolder), ...(isPlain ? jsonnetIn(folder, deployment, jsonnet) : [])];
+    return [...fetchedBelow(paths, deployment, byFolder), ...(isPlain ? looseIn(folder, deployment, loose) : [])];
   });
   const here = readings.filter(({ folder }) => folder !== undefined);
   const sourcesOf = (some: readonly Reading[]): Manifest[] =>
     [...new Set(some.map(({ deployment }) => deployment.repository))].flatMap((name) => sources.get(name) ?? []);
   return {
     unread: [...found, ...pruning.flatMap(programsOf), ...sourcesOf(pruning).map(filtersOf)],
-    notSeen: [...notSeenOf(found, sourcesOf(here)), ...pluginsIn(here)],
+    notSeen: [...notSeenOf(found, loose, sourcesOf(here)), ...pluginsIn(here)],
   };
 }
 
@@ -101,12 +101,14 @@ export function isJsonnet(file: string): boolean {
   return file.endsWith('.jsonnet');
 }
 
-/** Argo CD runs each such file that it finds in a plain folder (argo-cd docs, "Jsonnet"). */
-function jsonnetIn(folder: string, { owner, recurses, reads }: Deployment, files: readonly string[]): Unread[] {
+/** In a plain folder Argo CD runs Jsonnet, and follows links (argo-cd docs, "Jsonnet"). Flux gets no links: its artifacts leave them out. */
+function looseIn(folder: string, { owner, recurses, reads }: Deployment, files: readonly Link[]): Unread[] {
   const start = folder === '.' ? '' : `${folder}/`;
   return files
-    .filter((file) => (recurses ? file.startsWith(start) : dirname(file) === folder) && reads(file.slice(start.length)))
-    .map((what) => ({ what, by: owner.label, how: '', isPart: true }));
+    .filter(
+      ({ file }) => (recurses ? file.startsWith(start) : dirname(file) === folder) && reads(file.slice(start.length)),
+    )
+    .map(({ file, to }) => ({ what: file, by: owner.label, how: to, isPart: true }));
 }
 
 /** A folder of another repository. Another version of an image renames nothing. An Application with another path is told of as redirected. */
@@ -134,12 +136,12 @@ const FILTERS = ['ignore', 'sparseCheckout', 'include'];
 
 function filtersOf(source: Manifest): Unread {
   const spec = mapOf(source.deploys?.['spec']);
-  const how = JSON.stringify(FILTERS.map((field) => spec[field]));
-  return { what: `the choice of files of ${labelOf(source)}`, by: '', how };
+  const how = JSON.stringify([repositoryOf(textOf(spec['url']) ?? ''), ...FILTERS.map((field) => spec[field])]);
+  return { what: `the repository or choice of files of ${labelOf(source)}`, by: '', how };
 }
 
-function notSeenOf(unread: readonly Unread[], sources: readonly Manifest[]): NotRead[] {
-  const files = new Set(unread.map(({ what }) => what).filter(isJsonnet));
+function notSeenOf(unread: readonly Unread[], loose: readonly Link[], sources: readonly Manifest[]): NotRead[] {
+  const read = new Set(unread.map(({ what }) => what));
   return [
     ...sources.flatMap(({ file, line, deploys }) =>
       FILTERS.filter((field) => mapOf(deploys?.['spec'])[field] !== undefined).map((field) => ({
@@ -148,6 +150,15 @@ function notSeenOf(unread: readonly Unread[], sources: readonly Manifest[]): Not
         reason: `drctl does not apply spec.${field}. Flux deletes what is no longer among its files`,
       })),
     ),
-    ...[...files].map((file) => ({ file, line: 1, reason: 'drctl does not run Jsonnet' })),
+    ...loose
+      .filter(({ file }) => read.has(file))
+      .map(({ file, to }) => ({
+        file,
+        line: 1,
+        reason:
+          to === ''
+            ? 'drctl does not run Jsonnet'
+            : `Argo CD deploys ${to} through this link, and drctl does not follow it`,
+      })),
   ];
 }

@@ -33,6 +33,7 @@ export function excluding(from: ManifestFiles, patterns: readonly string[]): Exc
           beside: listing.beside.filter(({ shown }) => isKept(shown)),
           unreadable: listing.unreadable.filter(({ file }) => isKept(file)),
           ignored: listing.ignored.filter(({ file }) => isKept(file)),
+          links: (listing.links ?? []).filter(({ file }) => isKept(file)),
         };
       },
     },

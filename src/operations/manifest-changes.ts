@@ -29,6 +29,7 @@ import { narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
+import { isOfDatabase } from '../inventory/custom-kinds.ts';
 import { droppedByItself, droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
@@ -47,6 +48,8 @@ export interface RedirectedApplication extends Move {
 export interface HandedOver extends Handover, Pruned {
   /** The new owner cannot sync, so it does not take the object over in time. */
   readonly isToStuck: boolean;
+  /** A custom resource of which drctl does not know what its operator deletes with it. */
+  readonly isOperated: boolean;
 }
 
 /** What becomes of a cluster when the later side is synced. */
@@ -143,12 +146,7 @@ async function judgedChanges(
   const stuck = await stuckIn(earlier, later, broken);
   const handedOver = handovers
     .filter(({ from }) => !stuck.has(from.label))
-    .map((one): HandedOver => {
-      const { manifest, from, to, isOwnerDeleted } = one;
-      const isToStuck = stuck.has(to.label);
-      const because = `it goes to ${to.label}, ${isToStuck ? 'which cannot sync' : `and ${from.label} can delete it first`}`;
-      return { ...one, isToStuck, ...prunedOf(manifest, values.get(manifest), because, isOwnerDeleted) };
-    });
+    .map((one) => handedOverOf(one, values.get(one.manifest), stuck));
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
   const whyGone = (one: Manifest): string =>
@@ -189,6 +187,15 @@ async function judgedChanges(
       new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
     ),
   };
+}
+
+function handedOverOf(one: Handover, value: unknown, stuck: ReadonlySet<string>): HandedOver {
+  const { manifest, from, to, isOwnerDeleted } = one;
+  const isToStuck = stuck.has(to.label);
+  const because = `it goes to ${to.label}, ${isToStuck ? 'which cannot sync' : `and ${from.label} can delete it first`}`;
+  const pruned = prunedOf(manifest, value, because, isOwnerDeleted);
+  const isOperated = pruned.takes === undefined && isOfDatabase(manifest.apiVersion, manifest.kind);
+  return { ...one, ...pruned, isToStuck, isOperated };
 }
 
 async function forced(kept: readonly Move[], before: Scan, after: Scan): Promise<Pruned[]> {

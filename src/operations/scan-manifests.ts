@@ -150,7 +150,16 @@ async function scanRoot(
   const isDeployed = read.manifests.some((one) => one.deploys);
   const around = isDeployed ? await from.repository(paths.find((path) => path !== '-') ?? '.') : undefined;
   const { patchesOf } = isDeployed ? await import('../duplicates/patches.ts') : { patchesOf: () => [] };
-  const placement = place({ ...read, kustomizations, files: [...read.files], given, followed, patchesOf, around });
+  const placement = place({
+    ...read,
+    kustomizations,
+    files: [...read.files],
+    links: listing.links ?? [],
+    given,
+    followed,
+    patchesOf,
+    around,
+  });
   const sources = await valuesOf(variableSourcesIn(placement.manifests), { reread: rereading(into, from) });
   const placed = placement.manifests.map((one) => withVariables(one, sources));
   for (const manifest of placed) into.manifests.push(manifest);

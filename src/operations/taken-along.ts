@@ -9,7 +9,7 @@ import { valuesOf, type Scan } from './scan-manifests.ts';
 
 /**
  * What an owner deployed goes or stays with the owner, whatever becomes of its folder. It goes where the owner has a finalizer or prunes. A Namespace
- * takes along the data and the owners in it. `judged` have a new owner or a second one, and stay as they were found. What takes data along comes first.
+ * or a definition takes along the data and the owners that need it. `judged` have a new owner or a second one, and stay as they were found. What takes data along comes first.
  */
 export async function withOwners(
   before: Scan,
@@ -36,7 +36,7 @@ export async function withOwners(
       if (!all.has(one) && !judged.has(one) && (hasPlainName(one) || one.deploys))
         all.set(one, prunedOf(one, values.get(one), because, true));
     for (const one of inside(manifest).filter((each) => !all.has(each))) {
-      const { guard: _, ...pruned } = prunedOf(one, values.get(one), `it goes with Namespace ${manifest.name}`);
+      const { guard: _, ...pruned } = prunedOf(one, values.get(one), `it goes with ${manifest.kind} ${manifest.name}`);
       all.set(one, pruned);
     }
   }
@@ -46,18 +46,28 @@ export async function withOwners(
   );
 }
 
-/** Gives the deployed data and owners in a Namespace; nothing for all other kinds. */
-function insideAmong(manifests: readonly Manifest[]): (namespace: Manifest) => readonly Manifest[] {
+/** Gives the deployed data and owners in a Namespace, or those of the kind that a definition makes; nothing for all other objects. */
+function insideAmong(manifests: readonly Manifest[]): (holder: Manifest) => readonly Manifest[] {
   const weighty = manifests.filter(
     (one) =>
       isManaged(one.owner) &&
       hasPlainName(one) &&
       one.namespace !== undefined &&
-      !['Namespace', 'CustomResourceDefinition', 'GitRepository'].includes(one.kind) &&
+      !['Namespace', 'PersistentVolume', 'CustomResourceDefinition', 'GitRepository'].includes(one.kind) &&
       (one.deploys ?? one.installs ?? takenFrom(one)) !== undefined,
   );
   const byPlace = Map.groupBy(weighty, (one) => placeIn(one, one.namespace));
-  return (one) => (one.kind === 'Namespace' && one.group === '' ? (byPlace.get(placeIn(one, one.name)) ?? []) : []);
+  return (holder) => {
+    if (holder.kind === 'CustomResourceDefinition')
+      return weighty.filter((one) => placeIn(one) === placeIn(holder) && isDefinedBy(holder, one));
+    return holder.kind === 'Namespace' && holder.group === '' ? (byPlace.get(placeIn(holder, holder.name)) ?? []) : [];
+  };
+}
+
+/** The name of a definition is the plural of its kind, and its group. */
+function isDefinedBy({ name }: Manifest, { kind, group }: Manifest): boolean {
+  const word = kind.toLowerCase();
+  return [word, `${word}s`, `${word}es`, word.replace(/y$/, 'ies')].some((plural) => name === `${plural}.${group}`);
 }
 
 /** One object may be reached in two ways. Files that nobody deploys may be for different clusters. */

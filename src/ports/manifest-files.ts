@@ -16,6 +16,14 @@ export interface ManifestListing {
   readonly beside: readonly ManifestFile[];
   readonly unreadable: readonly NotRead[];
   readonly ignored: readonly NotRead[];
+  /** Links with the name of a manifest. What they lead to is listed under its own name. */
+  readonly links?: readonly Link[];
+}
+
+export interface Link {
+  readonly file: string;
+  /** As it is written in the link. */
+  readonly to: string;
 }
 
 /** The message for an encrypted file: it cannot be read without the key. */

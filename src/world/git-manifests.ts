@@ -17,7 +17,13 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
   const top = (await git(['rev-parse', '--show-toplevel'], 'NotARepository')).toString().replace(/\r?\n$/, '');
   const name = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`];
   const commit = (await git(name, 'UnknownRevision', { subject: revision })).toString().trim();
-  const tree = treeOf(await git(['ls-tree', '-r', '-z', '--full-tree', commit], 'UnknownRevision'));
+  const entries = await git(['ls-tree', '-r', '-z', '--full-tree', commit], 'UnknownRevision');
+  const [tree, links] = [treeOf(entries, FILE), treeOf(entries, LINK)];
+  const targets = await contents(
+    links.map(({ blob }) => blob),
+    git,
+  );
+  const leadsTo = new Map(links.map(({ path, blob }) => [`${top}/${path}`, targets.get(blob)?.toString() ?? '']));
   const byPath = new Map(tree.map((file) => [`${top}/${file.path}`, file.blob]));
   const here = await realpath('.');
   const wanted = new Set<string>();
@@ -29,11 +35,18 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
       texts = undefined;
       const beside = besideOf(files, tree, top);
       for (const file of beside) wanted.add(file.key);
-      return { files, beside, unreadable: unreadableOf(listed), ignored: [] };
+      const linked = (await select(listed, top, links)).map(({ shown, key }) => ({
+        file: shown,
+        to: targets.get(key)?.toString() ?? '',
+      }));
+      return { files, beside, unreadable: unreadableOf(listed), ignored: [], links: linked };
     },
     find: (path) => {
-      const key = byPath.get(resolve(here, path).split(sep).join('/'));
-      return Promise.resolve(key === undefined ? undefined : { shown: path, key });
+      const full = resolve(here, path).split(sep).join('/');
+      const real = withoutLinks(full, leadsTo);
+      const shown = real === full ? path : isAbsolute(path) ? real : relative(here, real);
+      const key = byPath.get(real);
+      return Promise.resolve(key === undefined ? undefined : { shown, key });
     },
     hasFolder: (path) => {
       const folder = resolve(here, path).split(sep).join('/');
@@ -69,13 +82,26 @@ interface TreeFile {
   readonly blob: string;
 }
 
-/** `MODE TYPE HASH\tPATH\0`. Links (mode 120000) and submodules are left out: neither is followed. */
-function treeOf(listing: Buffer): TreeFile[] {
+/** `MODE TYPE HASH\tPATH\0`. Submodules are neither. */
+const FILE = /^100[0-7]{3} blob ([0-9a-f]+)\t(.+)$/s;
+const LINK = /^120000 blob ([0-9a-f]+)\t(.+)$/s;
+
+/** Links that lead to each other end here. */
+const MOST_LINKS = 8;
+
+/** As `realpath` would give it on a disk with this revision. */
+function withoutLinks(path: string, leadsTo: ReadonlyMap<string, string>, depth = 0): string {
+  const link = [path, ...foldersAbove(path)].findLast((one) => leadsTo.has(one));
+  if (link === undefined || depth >= MOST_LINKS) return path;
+  return withoutLinks(resolve(dirname(link), leadsTo.get(link) ?? '', relative(link, path)), leadsTo, depth + 1);
+}
+
+function treeOf(listing: Buffer, entry: RegExp): TreeFile[] {
   return listing
     .toString('utf8')
     .split('\0')
     .flatMap((line) => {
-      const match = /^100[0-7]{3} blob ([0-9a-f]+)\t(.+)$/s.exec(line);
+      const match = entry.exec(line);
       return match?.[1] !== undefined && match[2] !== undefined ? [{ blob: match[1], path: match[2] }] : [];
     });
 }

@@ -1,10 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
-import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { lstat, readdir, readFile, readlink, realpath, stat } from 'node:fs/promises';
 import { dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { glob, isDynamicPattern } from 'tinyglobby';
 import { messageOf } from '../model/errors.ts';
-import type { ManifestFile, ManifestFiles, ManifestListing, NotRead } from '../ports/manifest-files.ts';
+import type { Link, ManifestFile, ManifestFiles, ManifestListing, NotRead } from '../ports/manifest-files.ts';
 import { isWithin, repositoryAround, topAround } from './git-remotes.ts';
 import { decoded, isManifestName, isSkipped, RENDERER_FILES } from './manifest-names.ts';
 
@@ -15,6 +15,7 @@ interface Gathering {
   readonly beside: ManifestFile[];
   readonly unreadable: NotRead[];
   readonly ignored: NotRead[];
+  readonly links: Link[];
   /** Manifests come across, those that another path had brought already included. */
   readonly met: { count: number };
   /** Real paths that were taken already. */
@@ -36,7 +37,7 @@ export function manifestsOnDisk(stdin: NodeJS.ReadableStream): ManifestFiles {
       return listing;
     },
     find: async (path) => {
-      const isFile = await lstat(path).then(
+      const isFile = await stat(path).then(
         (found) => found.isFile(),
         () => false,
       );
@@ -68,6 +69,7 @@ async function gather(paths: readonly string[]): Promise<ManifestListing> {
     beside: [],
     unreadable: [],
     ignored: [],
+    links: [],
     met: { count: 0 },
     seen: new Set(),
     given,
@@ -150,6 +152,7 @@ async function judgeLink(shown: string, at: string, into: Gathering): Promise<vo
     if (isManifestName(shown)) into.unreadable.push(notRead(shown, 'a link to nothing, or to itself'));
     return;
   }
+  if (isManifestName(shown)) into.links.push({ file: slashed(shown), to: await readlink(at) });
   if (into.given.some((root) => isWithin(target, root))) return;
   const to = `a link to ${target}, outside of what was given: not followed`;
   if ((await stat(target)).isDirectory()) into.ignored.push(notRead(shown, to));

@@ -113,6 +113,17 @@ describe('an object that goes from one owner to another', () => {
     expect(lines.join(' ')).toContain(mark);
   });
 
+  it.each([
+    ['infra.contrib.fluxcd.io/v1alpha2', 'Terraform', true],
+    ['cluster.x-k8s.io/v1beta1', 'Cluster', true],
+    ['cert-manager.io/v1', 'Certificate', false],
+  ])('of %s %s is not judged: %s', async (apiVersion, kind, isOpen) => {
+    const resource = manifest(apiVersion, kind, 'x', 'influxdb');
+    const changes = await changesOf({ ...argo, 'a/c.yaml': resource }, { ...argo, 'b/c.yaml': resource });
+    const [lines = []] = handoverLines(changes?.handedOver ?? [], 2000, { bold: (text: string) => text } as never);
+    expect(lines.join(' ').includes(`NOT JUDGED: what the operator of ${kind}`)).toBe(isOpen);
+  });
+
   it('is deleted for sure where the new owner cannot sync', async () => {
     const broken = { 'b/kustomization.yaml': 'resources: [c.yaml, y.yaml, missing.yaml]' };
     const changes = await changesOf({ ...argo, 'a/c.yaml': claim }, { ...argo, ...broken, 'b/c.yaml': claim });

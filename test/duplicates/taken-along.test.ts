@@ -139,3 +139,39 @@ it.each([
   expect(report.duplicates).toHaveLength(duplicates);
   expect(report.notSeen.filter(({ reason }) => reason.includes('no git remote tells'))).toHaveLength(guesses);
 });
+
+it('a definition takes along the databases of its kind', async () => {
+  const after = {
+    'root.yaml': flux('root', 'apps'),
+    'apps/db.yaml': manifest('postgresql.cnpg.io/v1', 'Cluster', 'db', 'shop'),
+  };
+  const definition = manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'clusters.postgresql.cnpg.io');
+  expect(await changesOf({ ...after, 'apps/crd.yaml': definition }, after)).toContain('deletes Cluster db');
+});
+
+it('the template of a generator goes before that of its set, but for empty fields', async () => {
+  const sentTo = (namespace: string): Files => {
+    const generators = [{ list: { elements: [{}], template: { spec: { destination: { namespace } } } } }];
+    const template = { metadata: { name: 'db' }, spec: { source: { path: 'db' }, destination: { namespace: 'shop' } } };
+    const set = {
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'ApplicationSet',
+      metadata: { name: 'all' },
+      spec: { generators, template },
+    };
+    return { 'set.yaml': JSON.stringify(set), 'db/c.yaml': manifest('v1', 'PersistentVolumeClaim', 'data') };
+  };
+  expect(await changesOf(sentTo(''), sentTo('shop'))).toEqual([]);
+  expect(await changesOf(sentTo(''), sentTo('other'))).toContain(LOST);
+});
+
+it('tenants whose sources have one name read different repositories', async () => {
+  const tenant = (name: string): string =>
+    `apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: flux-system, namespace: ${name}}\nspec: {url: 'https://example.com/acme/${name}'}\n---\n` +
+    flux('apps', 'apps').replace('namespace: flux-system', `namespace: ${name}`);
+  const root = folderOf({});
+  commitIn(root, { 'a.yaml': tenant('a'), 'b.yaml': tenant('b'), 'apps/c.yaml': claim('data') });
+  execFileSync('git', ['remote', 'add', 'origin', 'https://example.com/acme/a'], { cwd: root });
+  const { duplicates, notSeen } = await reportIn(root, {});
+  expect([duplicates, notSeen.map(({ file }) => file)]).toEqual([[], ['b.yaml']]);
+});

@@ -35,7 +35,7 @@ describe('a change of what drctl does not read is not judged', () => {
     flux('other', 'deploy/db').replace('name: flux-system}}', `name: other}, ${fields}}`);
   const two = { ...fleet, 'o.yaml': source('other', 'url: https://example.com/acme/db'), 'k.yaml': outside('') };
   const ELSEWHERE = 'what Kustomization flux-system/other reads elsewhere';
-  const FILES = 'the choice of files of GitRepository flux-system/flux-system';
+  const FILES = 'the repository or choice of files of GitRepository flux-system/flux-system';
 
   it.each<[title: string, before: Files, after: Files, unread: string[]]>([
     ['a sparse checkout', fleet, { 'git.yaml': own('sparseCheckout: [shop/a]') }, [FILES]],
@@ -48,7 +48,12 @@ describe('a change of what drctl does not read is not judged', () => {
     ['another owner of it', nested, { 'ks.yaml': flux('store', 'shop') }, [BASE]],
     ['not its version', nested, { 'shop/db/kustomization.yaml': remote().replace('v1', 'v2') }, []],
     ['a target for another repository', two, { 'k.yaml': outside('targetNamespace: b') }, [ELSEWHERE]],
-    ['another address of it', two, { 'o.yaml': source('other', 'url: https://example.com/acme/x') }, [ELSEWHERE]],
+    [
+      'another address of it',
+      two,
+      { 'o.yaml': source('other', 'url: https://example.com/acme/x') },
+      [ELSEWHERE, FILES.replace(/flux-system$/, 'other')],
+    ],
     ['not an image of it', two, { 'k.yaml': outside('images: [{name: a, newTag: b}]') }, []],
     [
       'a generator',

@@ -40,6 +40,7 @@ export function changesJson(changes: Changes): unknown {
         ...changes.unread,
         ...changes.mended,
         ...changes.waiting.map(label),
+        ...changes.handedOver.flatMap(({ manifest, isOperated }) => (isOperated ? label(manifest) : [])),
       ]),
     ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
