@@ -73,9 +73,19 @@ function exitCodeFor(report: DuplicatesReport, strict: boolean): number {
 }
 
 function toAgreeIn(changes: NonNullable<DuplicatesReport['changes']>): number {
-  const { moved, applications, unaccounted, stayers, templates, unread, mended, waiting } = changes;
+  const { moved, applications, unaccounted, stayers, templates, unread, mended, waiting, operated, forced } = changes;
   const deleted = changes.pruned.filter(({ guard }) => guard === undefined);
-  const operated = changes.handedOver.filter(({ isOperated }) => isOperated);
-  return [moved, applications, deleted, operated, unaccounted, stayers, templates, unread, mended, waiting].flat()
-    .length;
+  return [
+    moved,
+    applications,
+    deleted,
+    operated,
+    forced,
+    unaccounted,
+    stayers,
+    templates,
+    unread,
+    mended,
+    waiting,
+  ].flat().length;
 }

@@ -38,13 +38,13 @@ export interface Deployment {
 /** What an Argo CD Application or a Flux Kustomization deploys; nothing for all other objects. */
 export function deploymentsOf(one: Manifest): Deployment[] {
   if (!one.deploys) return [];
-  if (one.kind === 'Application') return ofApplication(one);
+  if (one.kind === 'Application') return isViewOfFlux(one) ? [] : ofApplication(one);
   const synced = syncedBy(one);
   if (synced) return [ofFlux(one, synced.spec, synced.label)];
   const spec = mapOf(one.deploys['spec']);
   // the API server asks for `prune`: without that and a path, it is a patch
   const isWhole = spec['prune'] !== undefined || spec['path'] !== undefined;
-  return one.kind === 'Kustomization' && isWhole ? [ofFlux(one, spec)] : [];
+  return one.kind === 'Kustomization' && isWhole && !isFixture(one, spec) ? [ofFlux(one, spec)] : [];
 }
 
 /** The Kustomization and its source that the Flux Operator makes of `spec.sync`. */
@@ -91,6 +91,21 @@ export function ownerOf(one: Manifest): Owner {
 export function sourcesIn({ deploys }: Manifest): JsonObject[] {
   const { source, sources } = mapOf(deploys?.['spec']);
   return (Array.isArray(sources) && sources.length > 0 ? sources : [source]).map(mapOf);
+}
+
+/** Input for `flux build` in a test. It would read the whole repository, itself included, and so look like the first owner of all. */
+function isFixture({ file }: Manifest, { path }: JsonObject): boolean {
+  return (
+    /(?:^|\/)(?:tests?|testdata|_*fixtures_*)\//.test(file) &&
+    normalize(`/${textOf(path) ?? ''}`) === '/' &&
+    !homeFolder(file)
+  );
+}
+
+/** In Flamingo such an Application only shows a Kustomization that is there, unless it makes that itself (Flamingo, "Getting Started"). */
+function isViewOfFlux({ deploys }: Manifest): boolean {
+  const options = textsOf(mapOf(mapOf(deploys?.['spec'])['syncPolicy'])['syncOptions']);
+  return options.includes('FluxSubsystem=true') && !options.includes('AutoCreateFluxResources=true');
 }
 
 function ofApplication(one: Manifest): Deployment[] {

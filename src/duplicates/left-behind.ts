@@ -37,7 +37,7 @@ export function stayersAmong(
         .filter((one) => takenFrom(one) !== undefined || one.installs !== undefined)
         .flatMap((data) => {
           const heir = later.get(data)?.find((one) => isManaged(one.after.owner))?.after.owner;
-          return heir ? [{ deployer, data, heir: heir.label }] : [];
+          return heir && !isSameLabel(heir.label, labelOf(deployer)) ? [{ deployer, data, heir: heir.label }] : [];
         })
         .slice(0, 1),
     );

@@ -3,7 +3,7 @@ import type { JsonObject } from '../model/json.ts';
 import { dataOf } from './contents.ts';
 import type { Manifest } from './manifest.ts';
 import type { Move } from './moves.ts';
-import { prunedOf, syncOptionsOf, takenWith, type Pruned } from './prune.ts';
+import { prunedOf, syncOptionsOf, takenFrom, takenWith, type Pruned } from './prune.ts';
 import { isManaged } from './managed.ts';
 import { mapOf, mapsAt, textOf } from './spelled.ts';
 
@@ -14,12 +14,15 @@ const FIXED: ReadonlyMap<string, readonly string[]> = new Map([
     ['storageClassName', 'accessModes', 'volumeMode', 'volumeName', 'selector', 'dataSource', 'dataSourceRef'],
   ],
   ['StatefulSet', ['selector', 'serviceName', 'volumeClaimTemplates', 'podManagementPolicy']],
-  ['Namespace', []],
 ]);
+
+export function mayHoldData(one: Manifest): boolean {
+  return FIXED.has(one.kind) || takenFrom(one) !== undefined;
+}
 
 /** Whether `madeAnew` needs the contents of both sides. */
 export function mayBeMadeAnew({ before, after }: Move): boolean {
-  return FIXED.has(after.kind) && isManaged(after.owner) && before.owner?.label === after.owner.label;
+  return mayHoldData(after) && isManaged(after.owner) && before.owner?.label === after.owner.label;
 }
 
 /**
@@ -40,9 +43,36 @@ export function madeAnew(manifest: Manifest, before: unknown, after: unknown): P
   const fixed = FIXED.get(manifest.kind)?.find(
     (field) => !isDeepStrictEqual(mapOf(was['spec'])[field], mapOf(is['spec'])[field]),
   );
-  if (fixed === undefined && !syncOptionsOf(is).includes('Replace=true')) return [];
-  const what = fixed === undefined ? 'it changes' : `spec.${fixed} cannot be changed`;
+  const what =
+    fixed !== undefined
+      ? `spec.${fixed} cannot be changed`
+      : syncOptionsOf(is).includes('Replace=true')
+        ? 'it changes'
+        : undefined;
+  if (what === undefined) return [];
   return [{ manifest, takes, because: `${what}, and with ${force} it is deleted and made again` }];
+}
+
+/**
+ * Whether data changes under `force` in a way that the cluster may refuse: a smaller claim, or any field of a database. Flux takes each answer
+ * "Invalid" for a reason to delete (fluxcd/pkg, `IsImmutableError`). A definition gets new fields with each release.
+ */
+export function isForcedChange(manifest: Manifest, before: unknown, after: unknown): boolean {
+  if (before === undefined || after === undefined || manifest.kind === 'CustomResourceDefinition') return false;
+  const [was, is] = [mapOf(dataOf(before)), mapOf(dataOf(after))];
+  if (takenWith(manifest, was) === undefined || forceOf(manifest, is) === undefined) return false;
+  // `madeAnew` knows all that is refused of a StatefulSet
+  return manifest.kind !== 'StatefulSet' && !isDeepStrictEqual(was['spec'], is['spec']) && !onlyGrows(was, is);
+}
+
+/** Of a claim. Sizes in two units are not compared. */
+function onlyGrows(...sides: [JsonObject, JsonObject]): boolean {
+  const [was, is] = sides.map((one) => {
+    const { resources, ...rest } = mapOf(one['spec']);
+    const [, size, unit] = /^([\d.]+)(.*)$/.exec(textOf(mapOf(mapOf(resources)['requests'])['storage']) ?? '') ?? [];
+    return { size: Number(size), others: [unit, rest] };
+  });
+  return was !== undefined && is !== undefined && is.size >= was.size && isDeepStrictEqual(was.others, is.others);
 }
 
 /** Argo CD deletes a hook before it makes it, unless it has another policy; each of those deletes it too (argo-cd docs: resource_hooks). */

@@ -1,8 +1,6 @@
 import { basename, normalize } from 'node:path/posix';
 import type { NotRead } from '../ports/manifest-files.ts';
-import type { JsonObject } from '../model/json.ts';
 import { clusterFolders } from './bootstraps.ts';
-import { edited } from './contents.ts';
 import {
   componentsOf,
   deploymentsOf,
@@ -16,7 +14,7 @@ import {
 import { homeFolder, isArgoObject } from './identity.ts';
 import type { Kustomization } from './kustomization.ts';
 import { foldersAround } from './layout.ts';
-import type { Content, Manifest, Owner } from './manifest.ts';
+import type { Manifest, Owner } from './manifest.ts';
 import { missingAmong } from './missing.ts';
 import { inNamespace } from './naming.ts';
 import { coveredBy, partsOf, readIn, type Parts, type Written } from './parts.ts';
@@ -27,7 +25,7 @@ import { takenUpTwice, type Built } from './taken-up.ts';
 import { switchedOffAmong, type SwitchedOff } from './switched-off.ts';
 import { trackedNamespaces } from './tracked-namespace.ts';
 import { unreadIn, type Reading, type Unread } from './unread.ts';
-import { awaitedBy } from './variables.ts';
+import { awaitedBy, withFilled } from './variables.ts';
 
 export interface Placement {
   /** Each object as often as it reaches a cluster, with its name there and with its owner. */
@@ -307,14 +305,14 @@ function arrived(written: Manifest, { owner: around, deployment }: Arrival): Man
     };
   const variables = deployment?.variables;
   if (!variables) return { ...object, namespace, owner };
-  const fill = (content: Content): Content => filledWithin(content as JsonObject, variables);
+  const awaited = awaitedBy(object, deployment);
   return {
-    ...(Object.keys(variables).length === 0 ? object : edited(object, fill)),
+    ...(awaited.awaits ? object : withFilled(object, variables)),
     name: filledIn(object.name, variables),
     namespace: namespace && filledIn(namespace, variables),
     owner,
     ...(`${namespace}/${object.name}`.includes('${') && { unfilled: `${namespace}/${object.name}` }),
-    ...awaitedBy(object, deployment),
+    ...awaited,
     ...(object.installs && { installs: filledWithin(object.installs, variables) }),
     ...(object.deploys && {
       deploys: filledWithin(object.deploys, variables),

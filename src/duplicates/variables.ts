@@ -1,18 +1,21 @@
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import type { NotRead } from '../ports/manifest-files.ts';
-import { dataOf } from './contents.ts';
-import { filledIn, labelOf, type Deployment } from './deployments.ts';
+import { dataOf, edited } from './contents.ts';
+import { filledIn, filledWithin, labelOf, type Deployment } from './deployments.ts';
 import { listed } from './listed.ts';
+import { mayHoldData } from './made-anew.ts';
 import type { Manifest, VariableSource } from './manifest.ts';
 import { isManaged } from './managed.ts';
 
-/** Keeps a name with a variable as it is written, until the ConfigMaps are read. Owners are known by their names, so theirs stay. */
+/** Keeps a name with a variable, and the content of data, as it is written, until the ConfigMaps are read. Owners are known by their names, so theirs stay. */
 export function awaitedBy(
   one: Manifest,
   { variables = {}, variablesFrom: from = [] }: Deployment,
 ): Pick<Manifest, 'awaits'> {
   const { name, namespace, deploys } = one;
-  return from.length > 0 && !deploys && hasVariable(one) ? { awaits: { name, namespace, variables, from } } : {};
+  return from.length > 0 && !deploys && (hasVariable(one) || mayHoldData(one))
+    ? { awaits: { name, namespace, variables, from } }
+    : {};
 }
 
 /** The ConfigMaps whose values a name may need. */
@@ -30,7 +33,14 @@ export function withVariables(one: Manifest, sources: ReadonlyMap<Manifest, unkn
   const { name, namespace, variables, from } = one.awaits;
   const given = from.flatMap((source) => Object.entries(valuesFrom(source, one, sources)));
   const all = { ...Object.fromEntries(given), ...variables };
-  return { ...one, name: filledIn(name, all), namespace: namespace && filledIn(namespace, all) };
+  return { ...withFilled(one, all), name: filledIn(name, all), namespace: namespace && filledIn(namespace, all) };
+}
+
+/** With the variables in its content. */
+export function withFilled(one: Manifest, variables: JsonObject): Manifest {
+  return Object.keys(variables).length === 0
+    ? one
+    : edited(one, (content) => filledWithin(content as JsonObject, variables));
 }
 
 /** Nothing where the input has several that differ: nobody knows which one the cluster has. */

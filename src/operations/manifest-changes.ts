@@ -9,11 +9,11 @@ import { handoversBetween, type Handover } from '../duplicates/handovers.ts';
 import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { foldersAround } from '../duplicates/layout.ts';
 import { stayersAmong, type Stayer } from '../duplicates/left-behind.ts';
-import { madeAnew, mayBeMadeAnew } from '../duplicates/made-anew.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { compareIdentities, identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
 import {
   isInSource,
+  isOfSet,
   prunableAmong,
   prunedOf,
   redirectionOf,
@@ -31,10 +31,19 @@ import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
 import { isOfDatabase } from '../inventory/custom-kinds.ts';
 import { droppedByItself, droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
+import { remadeAmong } from './remade-objects.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
 import { withOwners } from './taken-along.ts';
-import { fewerIn, filesLeft, goneDependencies, goneTemplates, inChangedFiles, mendedIn } from './unjudged-changes.ts';
+import {
+  armedAmong,
+  fewerIn,
+  filesLeft,
+  goneDependencies,
+  goneTemplates,
+  inChangedFiles,
+  mendedIn,
+} from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
 export interface RedirectedApplication extends Move {
@@ -48,8 +57,6 @@ export interface RedirectedApplication extends Move {
 export interface HandedOver extends Handover, Pruned {
   /** The new owner cannot sync, so it does not take the object over in time. */
   readonly isToStuck: boolean;
-  /** A custom resource of which drctl does not know what its operator deletes with it. */
-  readonly isOperated: boolean;
 }
 
 /** What becomes of a cluster when the later side is synced. */
@@ -73,10 +80,14 @@ export interface ManifestChanges {
   readonly templates: readonly string[];
   /** What drctl does not read, and is gone or deployed in another way (unread.ts). */
   readonly unread: readonly string[];
-  /** Owners that can be built again. What left their folders before the earlier revision is not known here. */
+  /** Owners that can be built again, go on, or begin to prune or force. What left their folders before the earlier revision is not known here. */
   readonly mended: readonly string[];
   /** What holds data and whose file is gone or changed, below an owner that cannot sync. Its own owner may well go on. */
   readonly waiting: readonly Manifest[];
+  /** Custom resources that get another owner. What their operator deletes with them is not known. */
+  readonly operated: readonly Manifest[];
+  /** Data that changes under `force`, where drctl cannot tell whether the cluster takes the change. */
+  readonly forced: readonly Manifest[];
 }
 
 export async function compareScans(earlier: Scan, later: Scan, surroundings: Surroundings): Promise<ManifestChanges> {
@@ -147,6 +158,7 @@ async function judgedChanges(
   const handedOver = handovers
     .filter(({ from }) => !stuck.has(from.label))
     .map((one) => handedOverOf(one, values.get(one.manifest), stuck));
+  const remade = await remadeAmong(found.kept, before, after);
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
   const whyGone = (one: Manifest): string =>
@@ -161,7 +173,9 @@ async function judgedChanges(
     renamedReleases: renamedReleases(found.kept),
     stayers: stayersAmong(before.manifests, after.manifests, found.kept, isPrunable),
     templates: [...(await goneTemplates(earlier, later)), ...(await goneDependencies(earlier, later))],
-    mended: mendedIn(earlier, later),
+    mended: [...mendedIn(earlier, later), ...armedAmong(found.kept)],
+    operated: handedOver.filter(isOperated).map(({ manifest }) => manifest),
+    forced: remade.doubted.filter((one) => !isStuck(one)),
     waiting: await inChangedFiles(
       gone.filter((one) => isStuck(one) && takenFrom(one) !== undefined),
       earlier,
@@ -177,7 +191,7 @@ async function judgedChanges(
         ...moved.map((one) => prunedOf(one.before, values.get(one.before), 'it is known by another identity now')),
         ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
-        ...(await forced(found.kept, before, after)),
+        ...remade.pruned,
         ...leaving
           .filter(({ manifest }) => !told.has(manifest) && hasPlainName(manifest))
           .map((one) =>
@@ -193,22 +207,11 @@ function handedOverOf(one: Handover, value: unknown, stuck: ReadonlySet<string>)
   const { manifest, from, to, isOwnerDeleted } = one;
   const isToStuck = stuck.has(to.label);
   const because = `it goes to ${to.label}, ${isToStuck ? 'which cannot sync' : `and ${from.label} can delete it first`}`;
-  const pruned = prunedOf(manifest, value, because, isOwnerDeleted);
-  const isOperated = pruned.takes === undefined && isOfDatabase(manifest.apiVersion, manifest.kind);
-  return { ...one, ...pruned, isToStuck, isOperated };
+  return { ...one, ...prunedOf(manifest, value, because, isOwnerDeleted), isToStuck };
 }
 
-async function forced(kept: readonly Move[], before: Scan, after: Scan): Promise<Pruned[]> {
-  const moves = kept.filter(mayBeMadeAnew);
-  const earlier = await valuesOf(
-    moves.map((one) => one.before),
-    before,
-  );
-  const later = await valuesOf(
-    moves.map((one) => one.after),
-    after,
-  );
-  return moves.flatMap((one) => madeAnew(one.after, earlier.get(one.before), later.get(one.after)));
+function isOperated({ manifest: { apiVersion, kind }, takes, guard }: Pruned): boolean {
+  return takes === undefined && guard === undefined && isOfDatabase(apiVersion, kind);
 }
 
 /** What they make is not known here. */
@@ -228,12 +231,19 @@ function redirected(kept: readonly Move[], surroundings: Surroundings): Redirect
   );
   return [...Map.groupBy(both, (one) => identityKey(one.after, surroundings)).values()].flatMap((moves) => {
     const targets = (side: 'before' | 'after'): Defined[] =>
-      [...new Set(moves.map((one) => one[side]))].map((one) => ({
+      firstOfEachSet([...new Set(moves.map((one) => one[side]))]).map((one) => ({
         one,
         target: applicationTargetOf(one.deploys ?? {}),
       }));
     return changedDefinitions(targets('before'), targets('after'));
   });
+}
+
+/** Of several Applications of one name, a set makes only the first (fact 77). */
+function firstOfEachSet(all: readonly Manifest[]): Manifest[] {
+  const keyOf = (one: Manifest): unknown =>
+    isOfSet(one) ? [one.file, one.line, one.madeBy, one.owner?.label].join('\0') : one;
+  return [...Map.groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
 interface Defined {

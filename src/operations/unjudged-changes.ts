@@ -1,9 +1,13 @@
 import { join } from 'node:path/posix';
+import { isPutAway } from '../duplicates/apart.ts';
 import { dataKindsIn, dependenciesIn } from '../duplicates/chart-folders.ts';
-import { deploymentsOf } from '../duplicates/deployments.ts';
+import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
+import { isManaged } from '../duplicates/managed.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
+import type { Move } from '../duplicates/moves.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { isChartFile } from '../duplicates/roles.ts';
+import { isTrue, mapOf } from '../duplicates/spelled.ts';
 import type { Scan } from './scan-manifests.ts';
 
 /** Owners that could not be built before, and can now. They do at once all that has been committed since their last sync. */
@@ -12,6 +16,22 @@ export function mendedIn(before: Scan, after: Scan): string[] {
     .flatMap(deploymentsOf)
     .filter((one) => before.stuck.has(readFrom(one)) && !after.stuck.has(readFrom(one)));
   return [...new Set(mended.flatMap(({ owner }) => (owner.prunes || owner.cascades ? owner.label : [])))];
+}
+
+/** Owners that go on after a pause, or begin to prune or to force. They do at once what earlier commits have asked for. */
+export function armedAmong(kept: readonly Move[]): string[] {
+  const powersOf = (one: Manifest): string[] =>
+    isTrue(mapOf(one.deploys?.['spec'])['suspend'])
+      ? []
+      : deploymentsOf(one).flatMap(({ owner }) => [
+          ...(owner.prunes ? ['prune'] : []),
+          ...(owner.forces ? ['force'] : []),
+        ]);
+  const deployers = kept.filter(({ after }) => after.deploys && (isManaged(after.owner) || !isPutAway(after)));
+  return [...Map.groupBy(deployers, ({ after }) => after)].flatMap(([after, moves]) => {
+    const had = new Set(moves.flatMap(({ before }) => powersOf(before)));
+    return powersOf(after).every((one) => had.has(one)) ? [] : [labelOf(after)];
+  });
 }
 
 /** Those of which there are fewer than before. */

@@ -120,8 +120,7 @@ describe('an object that goes from one owner to another', () => {
   ])('of %s %s is not judged: %s', async (apiVersion, kind, isOpen) => {
     const resource = manifest(apiVersion, kind, 'x', 'influxdb');
     const changes = await changesOf({ ...argo, 'a/c.yaml': resource }, { ...argo, 'b/c.yaml': resource });
-    const [lines = []] = handoverLines(changes?.handedOver ?? [], 2000, { bold: (text: string) => text } as never);
-    expect(lines.join(' ').includes(`NOT JUDGED: what the operator of ${kind}`)).toBe(isOpen);
+    expect(changes?.operated.map((one) => one.kind)).toEqual(isOpen ? [kind] : []);
   });
 
   it('is deleted for sure where the new owner cannot sync', async () => {

@@ -40,7 +40,8 @@ export function changesJson(changes: Changes): unknown {
         ...changes.unread,
         ...changes.mended,
         ...changes.waiting.map(label),
-        ...changes.handedOver.flatMap(({ manifest, isOperated }) => (isOperated ? label(manifest) : [])),
+        ...changes.operated.map(label),
+        ...changes.forced.map(label),
       ]),
     ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
@@ -109,7 +110,17 @@ export function notJudgedTexts(changes: Changes): string[] {
     ...(unread.length === 0 ? [] : [unreadText(unread)]),
     ...(mended.length === 0 ? [] : [mendedText(mended)]),
     ...(waiting.length === 0 ? [] : [waitingText(waiting)]),
+    ...(changes.operated.length === 0 ? [] : [operatedText(changes.operated)]),
+    ...(changes.forced.length === 0 ? [] : [forcedText(changes.forced)]),
   ];
+}
+
+function operatedText(resources: readonly Manifest[]): string {
+  return `NOT JUDGED: another owner gets ${listed([...new Set(resources.map(label))])}. If the old one deletes that first, its operator may delete data.`;
+}
+
+function forcedText(changed: readonly Manifest[]): string {
+  return `NOT JUDGED: changed under force: ${listed([...new Set(changed.map(label))])}. If the cluster refuses the change, its owner deletes it with its data, and makes it again.`;
 }
 
 function stayerText({ deployer, data, heir }: Stayer): string {
@@ -118,7 +129,7 @@ function stayerText({ deployer, data, heir }: Stayer): string {
 }
 
 function mendedText(owners: readonly string[]): string {
-  return `NOT JUDGED: ${listed(owners)} could not sync before, and can now. That also deletes what has left since the last good sync. To see it, give --changed-since a commit from before the break.`;
+  return `NOT JUDGED: ${listed(owners)} could not sync, prune or force before, and can now. That also carries out the deletions of earlier commits. To see them, give --changed-since a commit from before that time.`;
 }
 
 function waitingText(gone: readonly Manifest[]): string {
@@ -151,7 +162,7 @@ function unaccountedText(gone: readonly Manifest[]): string {
 
 /** A name is never cut: where the table would be too wide, the reason stands below it. */
 function prunedLines(rows: readonly (readonly string[])[], width: number): string[] {
-  const isNarrow = rows.every(([name = '']) => name.split(' ').every((word) => 3 * word.length < width));
+  const isNarrow = rows.every(([name = '']) => name.split(' ').every((word) => 4 * word.length < width));
   if (isNarrow) return columns(rows, width, '  ');
   return rows.flatMap(([name = '', why = '']) => [`  ${name}`, ...wrapped(why, width, '      ', '      ')]);
 }

@@ -21,7 +21,7 @@ export function handoverLines(handovers: readonly HandedOver[], width: number, p
       return [
         ...wrapped(head, width, '', '  '),
         ...wrapped(
-          `${dangerOf(first, names.length, holding(some) > 0)}${operatedText(some)} ${remedyOf(first, names.length)}`,
+          `${dangerOf(first, names.length, holding(some) > 0)} ${remedyOf(first, names.length)}`,
           width,
           '  ',
           '  ',
@@ -39,11 +39,6 @@ function dangerOf({ from, to, isOwnerDeleted, isToStuck }: HandedOver, count: nu
   // neither takes the mark of the other tool away
   if (from.tool !== to.tool) return `When ${from.label} ${acts}, it deletes ${them}; ${again}`;
   return `If ${from.label} ${acts} before ${to.label} has synced, it deletes ${them}; ${again}`;
-}
-
-function operatedText(all: readonly HandedOver[]): string {
-  const kinds = new Set(all.filter(({ isOperated }) => isOperated).map(({ manifest }) => manifest.kind));
-  return kinds.size === 0 ? '' : ` NOT JUDGED: what the operator of ${listed([...kinds])} deletes with it.`;
 }
 
 /** The mark has to stand on the object in the cluster before the first owner looks for what to delete (fact 56). */

@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { notJudgedTexts } from '../../src/cli/render/duplicates-changes.ts';
+import {
+  application,
+  changesOf,
+  commitIn,
+  findingsOf,
+  flux,
+  folderOf,
+  manifest,
+  reportIn,
+  type Files,
+} from './folder.ts';
+
+/** The kinds that a change deletes, and the first words of what is not judged. */
+async function saidOf(before: Files, change: Files): Promise<string[]> {
+  const root = folderOf({});
+  commitIn(root, before);
+  commitIn(root, { ...before, ...change });
+  const { changes } = await reportIn(root, { changedSince: 'HEAD~1..HEAD' });
+  if (!changes) throw new Error('nothing was compared');
+  return [...changes.pruned.map(({ manifest: { kind } }) => kind), ...notJudgedTexts(changes)];
+}
+
+const owner = (fields: string): string => flux('db', 'db').replace('prune: true', fields);
+const claim = (size: string, more = ''): string =>
+  `${manifest('v1', 'PersistentVolumeClaim', 'data', 'shop')}spec: {resources: {requests: {storage: ${size}}}, ${more}}\n`;
+const database = (size: string): string =>
+  `${manifest('postgresql.cnpg.io/v1', 'Cluster', 'db', 'shop')}spec: {storage: {size: ${size}}}\n`;
+const FORCED = [expect.stringContaining('changed under force')];
+
+describe('data that changes', () => {
+  it.each<[string, string, string, unknown[]]>([
+    ['a smaller claim', claim('10Gi'), claim('5Gi'), FORCED],
+    ['a claim in another unit', claim('1Ti'), claim('500Gi'), FORCED],
+    ['a larger claim', claim('5Gi'), claim('10Gi'), []],
+    ['a database', database('10Gi'), database('5Gi'), FORCED],
+    ['the labels of a database', database('5Gi'), database('5Gi').replace('extra: a', 'extra: b'), []],
+  ])('%s', async (_, was, is, said) => {
+    expect(
+      await saidOf({ 'own.yaml': owner('prune: true, force: true'), 'db/a.yaml': was }, { 'db/a.yaml': is }),
+    ).toEqual(said);
+    expect(await saidOf({ 'own.yaml': owner('prune: true'), 'db/a.yaml': was }, { 'db/a.yaml': is })).toEqual([]);
+  });
+
+  it('a database that Argo CD replaces by force', async () => {
+    const marked = (size: string): string =>
+      database(size).replace(
+        '  labels:',
+        "  annotations: {argocd.argoproj.io/sync-options: 'Force=true,Replace=true'}\n  labels:",
+      );
+    const before = { 'own.yaml': application('db', 'db'), 'db/a.yaml': marked('5Gi') };
+    expect(await saidOf(before, { 'db/a.yaml': marked('9Gi') })).toEqual(['Cluster']);
+  });
+
+  it('by a variable of a ConfigMap', async () => {
+    const values = (name: string): string =>
+      `${manifest('v1', 'ConfigMap', 'values', 'flux-system')}data: {CLASS: ${name}}\n`;
+    const before = {
+      'root.yaml': flux('root', 'apps'),
+      'apps/own.yaml': owner(
+        'prune: true, force: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: values}]}',
+      ),
+      'apps/values.yaml': values('slow'),
+      'db/a.yaml': claim('5Gi', "storageClassName: '${CLASS:=gp3}'"),
+    };
+    expect(await saidOf(before, { 'apps/values.yaml': values('fast') })).toEqual(['PersistentVolumeClaim']);
+  });
+});
+
+it.each([
+  ['prune: false', 'prune: true', 1],
+  ['prune: true', 'prune: true, force: true', 1],
+  ['prune: true, suspend: true', 'prune: true', 1],
+  ['prune: true', 'prune: true, suspend: true', 0],
+])('an owner with {%s} that gets {%s} may carry out earlier deletions: %i', async (was, is, count) => {
+  const said = await saidOf({ 'own.yaml': owner(was), 'db/a.yaml': claim('5Gi') }, { 'own.yaml': owner(is) });
+  expect(said.filter((text) => text.includes('deletions of earlier commits'))).toHaveLength(count);
+});
+
+describe('no second owner is', () => {
+  const files = { 'apps/own.yaml': flux('db', 'db'), 'db/a.yaml': claim('5Gi') };
+
+  it('a Kustomization among test data', async () => {
+    const all = { ...files, 'root.yaml': flux('root', 'apps'), 'scripts/testdata/k.yaml': flux('check', './') };
+    expect((await findingsOf(all)).filter((one) => one.includes('Claim'))).toEqual([]);
+  });
+
+  it.each([
+    ['FluxSubsystem=true', 0],
+    ['FluxSubsystem=true, AutoCreateFluxResources=true', 1],
+  ])('an Application with %s, unless it makes a Kustomization', async (options, count) => {
+    expect(
+      await findingsOf({ ...files, 'apps/view.yaml': application('db', 'db', `    syncOptions: [${options}]\n`) }),
+    ).toHaveLength(count);
+  });
+
+  it('the later of two Applications that a set makes under one name', async () => {
+    const set = (...paths: string[]): string =>
+      JSON.stringify({
+        apiVersion: 'argoproj.io/v1alpha1',
+        kind: 'ApplicationSet',
+        metadata: { name: 'all' },
+        spec: {
+          generators: [{ list: { elements: paths.map((path) => ({ path })) } }],
+          template: { metadata: { name: 'db' }, spec: { source: { path: '{{ path }}' } } },
+        },
+      });
+    const before = {
+      'set.yaml': set('db'),
+      'db/a.yaml': claim('5Gi'),
+      'more/a.yaml': manifest('v1', 'ConfigMap', 'x'),
+    };
+    expect(await changesOf(before, { ...before, 'set.yaml': set('db', 'more') })).toEqual([]);
+    expect(await changesOf(before, { ...before, 'set.yaml': set('more', 'db') })).toContain('redirects db');
+  });
+});
