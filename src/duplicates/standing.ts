@@ -24,7 +24,7 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
   const isInstalled = installedAmong(after);
   const isUnread = (one: Manifest): boolean =>
     !isManaged(one.owner) && haveOwner(one) && !(one.unrendered && isInstalled(one.unrendered.folder));
-  const outdated = belowReplaced(after, isUnread);
+  const outdated = belowReplaced(before, after, isUnread);
   const isLeft = (one: Manifest): boolean => isUnread(one) || outdated.has(one);
   return {
     before: pruningAsIn(
@@ -37,10 +37,20 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
 }
 
 /** What only the old definition of an owner deploys, where a new one has taken its place and the old file is still there. */
-function belowReplaced(after: readonly Manifest[], isUnread: (one: Manifest) => boolean): ReadonlySet<Manifest> {
+function belowReplaced(
+  before: readonly Manifest[],
+  after: readonly Manifest[],
+  isUnread: (one: Manifest) => boolean,
+): ReadonlySet<Manifest> {
   const deployers = after.filter((one) => one.deploys);
   const live = new Set(deployers.filter(({ owner }) => isManaged(owner)).map(labelOf));
-  const old = deployers.filter((one) => isUnread(one) && live.has(labelOf(one)));
+  // one that nobody deployed before either may be that of another cluster
+  const keyOf = (one: Manifest): string => [one.file, labelOf(one), one.owner?.label].join('\0');
+  const loose = new Set(before.filter(({ deploys, owner }) => deploys && !isManaged(owner)).map(keyOf));
+  const files = new Set(before.filter(({ deploys, owner }) => deploys && isManaged(owner)).map(({ file }) => file));
+  const isReplaced = (one: Manifest): boolean =>
+    live.has(labelOf(one)) && files.has(one.file) && !loose.has(keyOf(one));
+  const old = deployers.filter((one) => isUnread(one) && isReplaced(one) && !one.owner?.home);
   if (old.length === 0) return new Set();
   const below = belowAmong(after);
   const used = new Set(

@@ -175,3 +175,18 @@ it('tenants whose sources have one name read different repositories', async () =
   const { duplicates, notSeen } = await reportIn(root, {});
   expect([duplicates, notSeen.map(({ file }) => file)]).toEqual([[], ['b.yaml']]);
 });
+
+it('a cluster that nobody deploys loses nothing because another one, with the same owners, is deployed', async () => {
+  const base = {
+    'base/kustomization.yaml': listing('db.yaml'),
+    'base/db.yaml': flux('db', 'db'),
+    'db/c.yaml': claim('data'),
+  };
+  const live = {
+    'clusters/a/own.yaml': flux('root', 'clusters/a'),
+    'clusters/a/kustomization.yaml': listing('own.yaml', '../../base'),
+  };
+  const files = { ...base, ...live, 'clusters/demo/kustomization.yaml': listing('../../base') };
+  expect(await changesOf(files, files)).toEqual([]);
+  expect(await changesOf({ ...base, ...live }, files)).toEqual([]);
+});
