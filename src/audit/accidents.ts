@@ -22,6 +22,8 @@ export interface Accident {
   readonly deletes: readonly Deleted[];
   /** A program deploys it: a commit or a sync is enough. */
   readonly isByGit: boolean;
+  /** Only a mark tells of that program. */
+  readonly isUnsure?: true;
 }
 
 export interface Deleted {

@@ -1,5 +1,5 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
-import { deploysWith, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
+import { deploysWith, tellsFlux } from '../consequences/rules/flux-resources.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { fieldOf } from '../inventory/fields.ts';
 
@@ -13,12 +13,6 @@ export function replacedBy(deployer: Thing, view: ClusterView): Thing[] {
   const forcesAll = fieldOf(deployer.object, 'spec', 'force') === true;
   return [...view.ofKind('', 'PersistentVolumeClaim'), ...view.ofKind('apps', 'StatefulSet')]
     .filter(deploysWith(deployer))
-    .filter((one) => forcesAll || says(one, 'force', 'enabled'))
-    .filter((one) => !says(one, 'reconcile', 'disabled') && !says(one, 'ssa', 'ignore', 'ifnotpresent'));
-}
-
-function says({ object: { metadata } }: Thing, word: string, ...values: readonly string[]): boolean {
-  return [metadata.labels, metadata.annotations].some((marks) =>
-    values.includes(marks?.[`${KUSTOMIZE}/${word}`]?.toLowerCase() ?? ''),
-  );
+    .filter((one) => forcesAll || tellsFlux(one, 'force', 'enabled'))
+    .filter((one) => !tellsFlux(one, 'reconcile', 'disabled') && !tellsFlux(one, 'ssa', 'ignore', 'ifnotpresent'));
 }

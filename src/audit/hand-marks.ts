@@ -28,20 +28,18 @@ function marksIn(view: ClusterView): Mark[] {
       .flatMap((application) => managedBy(application, view))
       .flatMap(({ thing, isSynced, prunable }) => (isSynced || prunable ? [] : [thing])),
   );
+  // Flux removes what kubectl wrote from each object that it applies. One that fails may not apply this one any more
+  const isApplied = ({ object: { metadata } }: Thing): boolean =>
+    working.has(['namespace', 'name'].map((field) => metadata.labels?.[`${KUSTOMIZE}/${field}`]).join('/'));
   return [
     // an uninstall reads the manifest that Helm has stored (fact 74)
     {
       key: 'helm.sh/resource-policy',
       isFleeting: ({ object }) => object.metadata.annotations?.['meta.helm.sh/release-name'] !== undefined,
     },
-    // Flux removes what kubectl wrote from each object that it applies. One that fails may not apply this one any more
-    {
-      key: `${KUSTOMIZE}/prune`,
-      isFleeting: ({ object: { metadata } }) =>
-        working.has(['namespace', 'name'].map((field) => metadata.labels?.[`${KUSTOMIZE}/${field}`]).join('/')),
-    },
+    { key: `${KUSTOMIZE}/prune`, isFleeting: isApplied },
     // the next sync writes the value from Git back
-    { key: 'argocd.argoproj.io/sync-options', isFleeting: (thing) => differing.has(thing) },
+    { key: 'argocd.argoproj.io/sync-options', isFleeting: (thing) => differing.has(thing) || isApplied(thing) },
   ];
 }
 

@@ -1,11 +1,14 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { isKept, trackedBy } from '../consequences/rules/argocd-resources.ts';
+import { tellsFlux } from '../consequences/rules/flux-resources.ts';
 import type { Thing } from '../consequences/thing.ts';
 
 /** A deployer that no object of this cluster stands for: only its marks on what it deployed tell of it. */
 export interface Stranger {
   readonly text: string;
   readonly isByGit: boolean;
+  /** It may be gone, and have left its mark. */
+  readonly isUnsure?: true;
 }
 
 const HELM = 'meta.helm.sh/release-';
@@ -27,16 +30,18 @@ export function strangerOf(thing: Thing, view: ClusterView, hidden: Hidden): Str
     return {
       text: `Application ${application} has marked them, and is not on this cluster. If an Argo CD elsewhere has it, it can delete them`,
       isByGit: true,
+      isUnsure: true,
     };
   }
   const kustomization = labels[`${KUSTOMIZE}name`];
   if (kustomization !== undefined) {
-    const isSpared = [labels, annotations].some((marks) => marks[`${KUSTOMIZE}prune`] === 'disabled');
+    const isSpared = tellsFlux(thing, 'prune', 'disabled');
     if (isSpared || isThere(view, hidden, 'kustomize.toolkit.fluxcd.io', 'Kustomization', kustomization))
       return undefined;
     return {
       text: `Kustomization ${kustomization} has marked them, and is not on this cluster. If a Flux elsewhere has it, it can delete them`,
       isByGit: true,
+      isUnsure: true,
     };
   }
   const release = annotations[`${HELM}name`];

@@ -1,4 +1,4 @@
-import { refOf, type Thing } from '../consequences/thing.ts';
+import { nameOf, refOf, type Thing } from '../consequences/thing.ts';
 import { textAt } from '../inventory/fields.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { commandLine } from '../model/quote.ts';
@@ -49,12 +49,15 @@ export function letGo(thing: Thing): string {
   return commandLine(['kubectl', 'patch', ...wordsOf(thing), '--type=merge', '-p', NO_FINALIZER]);
 }
 
-/** Argo CD takes the options as one annotation: those that are there stay. */
+/** Argo CD takes the options as one annotation: those that are there stay. Where Flux applies the object now, it removes what kubectl has written. */
 export function spareFromPrune(thing: Thing): string {
   const key = 'argocd.argoproj.io/sync-options';
   const options = thing.object.metadata.annotations?.[key];
   const value = [...(options === undefined ? [] : [options]), 'Prune=false'].join(',');
-  return commandLine(['kubectl', 'annotate', ...wordsOf(thing), '--overwrite', `${key}=${value}`]);
+  const applier = thing.object.metadata.labels?.['kustomize.toolkit.fluxcd.io/name'];
+  return applier === undefined
+    ? commandLine(['kubectl', 'annotate', ...wordsOf(thing), '--overwrite', `${key}=${value}`])
+    : `in the Git of Kustomization ${applier}, on ${nameOf(thing)}: annotation ${key}: ${value}. Flux removes one that kubectl writes`;
 }
 
 /** Flux leaves it alone when it has left Git. */

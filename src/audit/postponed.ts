@@ -5,7 +5,7 @@ import { CONSEQUENCE_RULES, whatIf } from '../consequences/index.ts';
 import type { ConsequenceRule } from '../consequences/rule.ts';
 import { pruningOf } from '../consequences/rules/argocd-applications.ts';
 import { isKept, managedBy } from '../consequences/rules/argocd-resources.ts';
-import { KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
+import { KUSTOMIZE, tellsFlux } from '../consequences/rules/flux-resources.ts';
 import { isHook, isKind, nameOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { besideGuard, guardIn } from './guarded.ts';
@@ -84,7 +84,7 @@ function failedPrunesIn(view: ClusterView): Wanted[] {
     .filter((one) => !isLeaving(one) && fieldOf(one.object, 'spec', 'prune') === true)
     .flatMap((deployer) => {
       return namedBy(deployer, (one) => textAt(one, 'reason') === 'PruneFailed', view)
-        .filter((one) => !isSparedByFlux(one))
+        .filter((one) => !tellsFlux(one, 'prune', 'disabled'))
         .map((thing) => ({
           thing,
           by: `${nameOf(deployer)} prunes ${nameOf(thing)}, which has left Git`,
@@ -121,10 +121,6 @@ function namedBy(deployer: Thing, isMeant: (condition: unknown) => boolean, view
     .filter(({ object: { kind, metadata } }) =>
       named.has([kind, metadata.namespace ?? [], metadata.name].flat().join('/')),
     );
-}
-
-function isSparedByFlux({ object: { metadata } }: Thing): boolean {
-  return [metadata.labels, metadata.annotations].some((marks) => marks?.[`${KUSTOMIZE}/prune`] === 'disabled');
 }
 
 /** An Application whose ApplicationSet is gone, for example. Of claims the rule `orphan` tells. */

@@ -98,7 +98,7 @@ function kubeconfigs(): readonly string[] {
 }
 
 function contextsIn(file: string): string[] {
-  const [document] = parseYaml({ file, text: read(file, '--kubeconfig') });
+  const [document] = parseYaml({ file, text: read(file, 'kubeconfig') });
   return listAt(document?.value, 'contexts').flatMap((one) => textAt(one, 'name') ?? []);
 }
 

@@ -140,6 +140,19 @@ describe('marks that keep less than they seem to', () => {
     expect(by.length > 0).toBe(isTold);
   });
 
+  it('Flux reads Disabled as disabled', async () => {
+    const apps = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', { spec: { prune: true } });
+    const marks = { 'kustomize.toolkit.fluxcd.io/prune': 'Disabled' };
+    expect(await byOf(apps, ...writtenBy('kustomize-controller', marks, FLUX))).toEqual([]);
+  });
+
+  it('a mark for Argo CD that kubectl wrote does not last on what Flux applies', async () => {
+    const apps = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps');
+    const marks = { ...TRACKED, 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' };
+    expect(await byOf(apps, ...writtenBy('kubectl-annotate', marks, FLUX))).toHaveLength(1);
+    expect(await byOf(apps, ...writtenBy('kustomize-controller', marks, FLUX))).toEqual([]);
+  });
+
   it.each([
     ['OutOfSync', true],
     ['Synced', false],

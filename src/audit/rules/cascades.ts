@@ -1,6 +1,6 @@
 import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
-import type { Deleted } from '../accidents.ts';
+import type { Accident, Deleted } from '../accidents.ts';
 import type { AuditRule } from '../rule.ts';
 
 /**
@@ -16,15 +16,14 @@ export const cascades: AuditRule = {
     const disks = blind === undefined ? 'No disk goes with that.' : `Whether their disks stay, ${blind}.`;
     const found = accidents
       .filter(({ isByGit }) => isByGit)
-      .flatMap(({ text, check, deletes }) => deletes.map((deleted) => ({ text, check, deleted })));
+      .flatMap((accident) => accident.deletes.map((deleted) => ({ accident, deleted })));
     return [...Map.groupBy(found, ({ deleted }) => deleted.namespace)]
       .filter(([, all]) => !all.some(({ deleted }) => deleted.isLost))
       .map(([namespace, all]) =>
         weaknessOf(
           namespace,
           all.map(({ deleted }) => deleted),
-          [...new Set(all.map(({ text }) => text))],
-          all[0]?.check ?? '',
+          all.map(({ accident }) => accident),
           disks,
         ),
       );
@@ -34,10 +33,10 @@ export const cascades: AuditRule = {
 function weaknessOf(
   namespace: string,
   all: readonly Deleted[],
-  by: readonly string[],
-  check: string,
+  accidents: readonly Accident[],
   disks: string,
 ): Weakness {
+  const isUnsure = accidents.every((one) => one.isUnsure);
   const count = (kind: Deleted['kind'], word: string): string[] => {
     const names = new Set(all.filter((one) => one.kind === kind).map(({ name }) => name));
     return names.size === 0 ? [] : [counted(names.size, word)];
@@ -47,10 +46,11 @@ function weaknessOf(
     id: `cascade ${namespace}`,
     namespace,
     severity: 'warning',
-    text: `One commit or sync can delete ${what} of ${namespace}. ${disks} What runs on them stops until somebody brings it back.`,
-    by,
-    check,
+    text: `One commit or sync can delete ${what} of ${namespace}${isUnsure ? ', if what has deployed them still exists' : ''}. ${disks} What runs on them stops until somebody brings it back.`,
+    by: [...new Set(accidents.map(({ text }) => text))],
+    check: accidents[0]?.check ?? '',
     fix: [
+      ...(isUnsure ? ['if it is gone for good: take its label or annotation off the objects'] : []),
       `have Kubernetes refuse it, once the cluster is a target: drctl run guard --target NAME --param namespace=${namespace}`,
       'or in Git, on the namespace, its StatefulSets and claims, on each object that owns one of them, and on the CustomResourceDefinition of such an owner: annotation argocd.argoproj.io/sync-options: Prune=false,Delete=false',
       'with a Kustomization of Flux: annotation kustomize.toolkit.fluxcd.io/prune: disabled, and no force',

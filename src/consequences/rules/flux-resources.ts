@@ -120,3 +120,10 @@ export function isFailing({ object }: Thing): boolean {
     (one) => textAt(one, 'type') === 'Ready' && textAt(one, 'status') !== 'True',
   );
 }
+
+/** Whether a label or annotation tells a Kustomization one of these values, which are in lower case. Flux ignores the case. */
+export function tellsFlux({ object: { metadata } }: Thing, word: string, ...values: readonly string[]): boolean {
+  return [metadata.labels, metadata.annotations].some((marks) =>
+    values.includes(marks?.[`${KUSTOMIZE}/${word}`]?.toLowerCase() ?? ''),
+  );
+}

@@ -15,6 +15,7 @@ import {
   SOURCE,
   usersOf,
   VALUES,
+  tellsFlux,
 } from './flux-resources.ts';
 import { dataInReach, doubtsAbout } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
@@ -210,10 +211,9 @@ function keptByHelm(release: Thing, view: ClusterView): Reaction[] {
 
 /** What it deployed and is not marked to be left alone. */
 export function notKept(thing: Thing, view: ClusterView): Thing[] {
-  return deployedByFlux(thing, view).filter(({ object }) => {
-    const { annotations = {}, labels = {} } = object.metadata;
-    if (isKind(thing, HELM, 'HelmRelease')) return annotations['helm.sh/resource-policy'] !== 'keep';
-    const words = [`${KUSTOMIZE}/prune`, `${KUSTOMIZE}/reconcile`];
-    return !words.some((word) => annotations[word] === 'disabled' || labels[word] === 'disabled');
-  });
+  return deployedByFlux(thing, view).filter((one) =>
+    isKind(thing, HELM, 'HelmRelease')
+      ? one.object.metadata.annotations?.['helm.sh/resource-policy'] !== 'keep'
+      : !['prune', 'reconcile'].some((word) => tellsFlux(one, word, 'disabled')),
+  );
 }
