@@ -79,6 +79,7 @@ export function ownerOf(one: Manifest): Owner {
     tool: 'argocd',
     prunes,
     cascades,
+    ...(syncOptionsIn(one).includes('Force=true') && { forces: true }),
     server: serverOf(destination.server, one),
     home: homeOf(one),
     ...(destination.namespace !== '' && { destination: destination.namespace }),
@@ -93,19 +94,23 @@ export function sourcesIn({ deploys }: Manifest): JsonObject[] {
   return (Array.isArray(sources) && sources.length > 0 ? sources : [source]).map(mapOf);
 }
 
-/** Input for `flux build` in a test. It would read the whole repository, itself included, and so look like the first owner of all. */
-function isFixture({ file }: Manifest, { path }: JsonObject): boolean {
-  return (
-    /(?:^|\/)(?:tests?|testdata|_*fixtures_*)\//.test(file) &&
-    normalize(`/${textOf(path) ?? ''}`) === '/' &&
-    !homeFolder(file)
-  );
+/** Input for `flux build` in a pipeline or test. One for the whole repository reads itself too, and would look like the first owner of all. */
+function isFixture({ file, owner }: Manifest, { path }: JsonObject): boolean {
+  if (PIPELINE.test(file)) return !isManaged(owner);
+  return TESTS.test(file) && normalize(`/${textOf(path) ?? ''}`) === '/' && !homeFolder(file);
 }
 
+const PIPELINE = /(?:^|\/)\.(?:github|gitlab|forgejo|gitea|circleci|ci|taskfiles)\//;
+const TESTS = /(?:^|\/)(?:tests?|testdata|_*fixtures_*)\//;
+
 /** In Flamingo such an Application only shows a Kustomization that is there, unless it makes that itself (Flamingo, "Getting Started"). */
-function isViewOfFlux({ deploys }: Manifest): boolean {
-  const options = textsOf(mapOf(mapOf(deploys?.['spec'])['syncPolicy'])['syncOptions']);
+function isViewOfFlux(application: Manifest): boolean {
+  const options = syncOptionsIn(application);
   return options.includes('FluxSubsystem=true') && !options.includes('AutoCreateFluxResources=true');
+}
+
+function syncOptionsIn({ deploys }: Manifest): string[] {
+  return textsOf(mapOf(mapOf(deploys?.['spec'])['syncPolicy'])['syncOptions']);
 }
 
 function ofApplication(one: Manifest): Deployment[] {
@@ -188,7 +193,7 @@ function ofFlux(one: Manifest, spec: JsonObject, label = labelOf(one)): Deployme
       ...(isTrue(spec['force']) && { forces: true }),
       server: cluster === undefined ? (one.owner?.server ?? '') : `the cluster of Secret ${cluster}`,
       home: homeOf(one) || homeFolder(`${path}/`),
-      ...((label !== labelOf(one) || deploysItself(one, path)) && { begins: path }),
+      ...((label !== labelOf(one) || deploysItself(one, path)) && { begins: normalize(`${path}/`) }),
       ...(isManaged(one.owner) && { parent: one.owner.label }),
       ...clusterOf(one),
       ...((one.owner?.given ?? one.given) && { given: { ...one.owner?.given, ...one.given } }),

@@ -40,9 +40,7 @@ export function madeAnew(manifest: Manifest, before: unknown, after: unknown): P
   const scaled = scaledAway(manifest, was, is);
   if (scaled.length > 0) return scaled;
   if (takes === undefined || force === undefined || isDeepStrictEqual(was, is)) return [];
-  const fixed = FIXED.get(manifest.kind)?.find(
-    (field) => !isDeepStrictEqual(mapOf(was['spec'])[field], mapOf(is['spec'])[field]),
-  );
+  const fixed = fixedIn(manifest, was, is);
   const what =
     fixed !== undefined
       ? `spec.${fixed} cannot be changed`
@@ -60,9 +58,15 @@ export function madeAnew(manifest: Manifest, before: unknown, after: unknown): P
 export function isForcedChange(manifest: Manifest, before: unknown, after: unknown): boolean {
   if (before === undefined || after === undefined || manifest.kind === 'CustomResourceDefinition') return false;
   const [was, is] = [mapOf(dataOf(before)), mapOf(dataOf(after))];
-  if (takenWith(manifest, was) === undefined || forceOf(manifest, is) === undefined) return false;
-  // `madeAnew` knows all that is refused of a StatefulSet
-  return manifest.kind !== 'StatefulSet' && !isDeepStrictEqual(was['spec'], is['spec']) && !onlyGrows(was, is);
+  // whether Argo CD reads `Force=true` on an Application depends on its version
+  if (takenWith(manifest, was) === undefined || !(forceOf(manifest, is) ?? manifest.owner?.forces)) return false;
+  if (manifest.kind === 'StatefulSet') return fixedIn(manifest, was, is) !== undefined;
+  return !isDeepStrictEqual(was['spec'], is['spec']) && !onlyGrows(was, is);
+}
+
+/** The first field that changes, and may not. */
+function fixedIn({ kind }: Manifest, was: JsonObject, is: JsonObject): string | undefined {
+  return FIXED.get(kind)?.find((field) => !isDeepStrictEqual(mapOf(was['spec'])[field], mapOf(is['spec'])[field]));
 }
 
 /** Of a claim. Sizes in two units are not compared. */
@@ -85,14 +89,26 @@ function isHook(value: JsonObject): boolean {
 function scaledAway(set: Manifest, was: JsonObject, is: JsonObject): Pruned[] {
   const spec = mapOf(is['spec']);
   if (textOf(mapOf(spec['persistentVolumeClaimRetentionPolicy'])['whenScaled']) !== 'Delete') return [];
-  const [from = 1, to = 1] = [was, is].map((one) => Number(textOf(mapOf(one['spec'])['replicas']) ?? 1));
-  if (!(to < from)) return [];
-  const members = from - to === 1 ? `${to}` : `${to}..${from - 1}`;
-  return mapsAt(spec, 'volumeClaimTemplates').map((template) => {
-    const name = `${textOf(mapOf(template['metadata'])['name']) ?? ''}-${set.name}-${members}`;
-    const manifest = { ...set, apiVersion: 'v1', group: '', kind: 'PersistentVolumeClaim', name };
-    return prunedOf(manifest, undefined, `StatefulSet ${set.name} has fewer members, and whenScaled is Delete`);
-  });
+  const [[first, end], [start, limit]] = [ordinalsOf(was), ordinalsOf(is)];
+  const gone = [
+    [first, Math.min(start, end)],
+    [Math.max(limit, first), end],
+  ] as const;
+  const ranges = gone.flatMap(([from, to]) => (from < to ? [to - from === 1 ? `${from}` : `${from}..${to - 1}`] : []));
+  return mapsAt(spec, 'volumeClaimTemplates').flatMap((template) =>
+    ranges.map((members) => {
+      const name = `${textOf(mapOf(template['metadata'])['name']) ?? ''}-${set.name}-${members}`;
+      const manifest = { ...set, apiVersion: 'v1', group: '', kind: 'PersistentVolumeClaim', name };
+      return prunedOf(manifest, undefined, `StatefulSet ${set.name} loses these members, and whenScaled is Delete`);
+    }),
+  );
+}
+
+/** The number of the first member of a StatefulSet, and the one after its last. */
+function ordinalsOf(set: JsonObject): readonly [number, number] {
+  const { replicas, ordinals } = mapOf(set['spec']);
+  const start = Number(textOf(mapOf(ordinals)['start']) ?? 0);
+  return [start, start + Number(textOf(replicas) ?? 1)];
 }
 
 function forceOf({ owner }: Manifest, value: JsonObject): string | undefined {

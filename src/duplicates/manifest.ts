@@ -132,7 +132,7 @@ export interface Owner {
   readonly builds?: boolean;
   /** A kustomization that the one above leaves out, though it names others beside it. */
   readonly isLeftOut?: true;
-  /** The folder from which it begins the deployment of a cluster: it deploys itself, or the Flux Operator makes it. */
+  /** The folder, with a `/` at its end, from which it begins the deployment of a cluster: it deploys itself, or the Flux Operator makes it. */
   readonly begins?: string;
   /** As of a manifest. */
   readonly cluster?: string;

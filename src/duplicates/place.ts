@@ -1,4 +1,4 @@
-import { basename, normalize } from 'node:path/posix';
+import { basename } from 'node:path/posix';
 import type { NotRead } from '../ports/manifest-files.ts';
 import { clusterFolders } from './bootstraps.ts';
 import {
@@ -181,7 +181,7 @@ const MAX_DISTANCE = 1000;
 function distanceOf(one: Manifest): number {
   const begins = deploymentsOf(one)[0]?.owner.begins;
   if (begins === undefined) return MAX_DISTANCE;
-  return one.kind === 'Kustomization' ? normalize(begins).split('/').length : 0;
+  return one.kind === 'Kustomization' ? begins.split('/').filter((name) => !/^\.?$/.test(name)).length + 1 : 0;
 }
 
 function deployedIn(written: Written): ReadonlySet<string> {

@@ -7,7 +7,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * What the fields of a kustomization beside `patches` do to the content of objects. Labels and annotations that it puts on everything are left
- * out, but for those that keep an object from deletion: two copies that differ in nothing else are copies.
+ * out, but for those that decide on deletion: two copies that differ in nothing else are copies.
  */
 export function settingsOf(fields: Fields): Patch[] {
   const labels = [fields['commonLabels'], ...mapsAt(fields, 'labels').map(({ pairs }) => pairs)];
@@ -20,9 +20,9 @@ export function settingsOf(fields: Fields): Patch[] {
   ];
 }
 
-/** The marks that `guardOf` reads (prune.ts). */
+/** The marks that decide whether an object is deleted (prune.ts, made-anew.ts). */
 const GUARD =
-  /^(?:argocd\.argoproj\.io\/sync-options|(?:kustomize\.toolkit\.fluxcd|fluxcd\.controlplane)\.io\/(?:prune|reconcile))$/;
+  /^(?:argocd\.argoproj\.io\/(?:sync-options|hook)|helm\.sh\/(?:hook|resource-policy)|(?:kustomize\.toolkit\.fluxcd|fluxcd\.controlplane)\.io\/(?:prune|reconcile|force))$/;
 
 export function guardsIn(field: 'annotations' | 'labels', pairs: unknown): Patch[] {
   const guards = Object.entries(isJsonObject(pairs) ? pairs : {}).filter(([key]) => GUARD.test(key));

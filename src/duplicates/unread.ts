@@ -1,4 +1,5 @@
 import { dirname } from 'node:path/posix';
+import type { JsonObject } from '../model/json.ts';
 import type { Link, NotRead } from '../ports/manifest-files.ts';
 import { componentsOf, labelOf, repositoryOf, type Deployment } from './deployments.ts';
 import type { Kustomization, Naming } from './kustomization.ts';
@@ -6,7 +7,7 @@ import { listed } from './listed.ts';
 import type { Manifest } from './manifest.ts';
 import { NO_NAMING } from './naming.ts';
 import { readIn, type Parts, type Written } from './parts.ts';
-import { mapOf, textOf } from './spelled.ts';
+import { mapOf, mapsAt, textOf } from './spelled.ts';
 
 /**
  * Something that decides what is deployed, and that drctl does not read: a remote base, a chart, Jsonnet, another repository. drctl cannot tell
@@ -55,7 +56,12 @@ export function unreadIn(
   const sourcesOf = (some: readonly Reading[]): Manifest[] =>
     [...new Set(some.map(({ deployment }) => deployment.repository))].flatMap((name) => sources.get(name) ?? []);
   return {
-    unread: [...found, ...pruning.flatMap(programsOf), ...sourcesOf(pruning).map(filtersOf)],
+    unread: [
+      ...found,
+      ...pruning.flatMap(programsOf),
+      ...placed.flatMap(searchedBy),
+      ...sourcesOf(pruning).map(filtersOf),
+    ],
     notSeen: [...notSeenOf(found, loose, sourcesOf(here)), ...pluginsIn(here)],
   };
 }
@@ -118,6 +124,17 @@ function readElsewhereBy(deployment: Deployment, [source]: readonly Manifest[]):
   const place = owner.tool === 'flux' ? [repository, url, path, owner.server] : [];
   const how = JSON.stringify([place, naming, components, fields['patches'], variables, recurses]);
   return { what: `what ${owner.label} reads elsewhere`, by: '', how };
+}
+
+/** drctl lets a git generator search the files at hand, whichever repository and revision it names. */
+function searchedBy(set: Manifest): Unread[] {
+  const within = (of: unknown): JsonObject[] =>
+    mapsAt(of, 'generators').flatMap(({ git, matrix, merge }) => (git ? [mapOf(git)] : within(matrix ?? merge)));
+  return (set.kind === 'ApplicationSet' ? within(set.deploys?.['spec']) : []).map(({ repoURL, revision }) => ({
+    what: `the repository or revision that ${labelOf(set)} searches`,
+    by: '',
+    how: `${repositoryOf(textOf(repoURL) ?? '')} ${textOf(revision) || 'HEAD'}`,
+  }));
 }
 
 function programsOf({ deployment: { owner, programs } }: Reading): Unread[] {

@@ -113,3 +113,17 @@ export function droppedBySet(before: Scan, after: Scan): Leaving[] {
     .filter((one) => sets.has(`${one.file} ${one.madeBy}`) && !made.has(`${one.file} ${one.madeBy} ${one.name}`))
     .map((manifest) => ({ manifest, because: `${manifest.madeBy} of ${manifest.file} no longer makes it` }));
 }
+
+/** An Application whose manifest gives way to an ApplicationSet. Its owner no longer finds the manifest, and prunes it unless the set has been faster. */
+export function takenOverBySet(before: Scan, after: Scan, surroundings: Surroundings): Leaving[] {
+  const applicationsIn = ({ manifests }: Scan): Manifest[] => manifests.filter(({ kind }) => kind === 'Application');
+  const later = Map.groupBy(applicationsIn(after), (one) => identityKey(one, surroundings));
+  return applicationsIn(before).flatMap((manifest) => {
+    const { owner } = manifest;
+    const are = later.get(identityKey(manifest, surroundings)) ?? [];
+    const isTaken = are.length > 0 && are.every((one) => isOfSet(one) && one.owner?.label === owner?.label);
+    return isTaken && !isOfSet(manifest) && isManaged(owner) && (owner.tool === 'argocd' || owner.prunes)
+      ? [{ manifest, because: `${are[0]?.madeBy} makes it now, and ${owner.label} can delete it first` }]
+      : [];
+  });
+}

@@ -30,7 +30,14 @@ import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
 import { isOfDatabase } from '../inventory/custom-kinds.ts';
-import { droppedByItself, droppedByOne, droppedBySet, syncedFirst, type Leaving } from './dropped-objects.ts';
+import {
+  droppedByItself,
+  droppedByOne,
+  droppedBySet,
+  syncedFirst,
+  takenOverBySet,
+  type Leaving,
+} from './dropped-objects.ts';
 import { remadeAmong } from './remade-objects.ts';
 import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, stuckIn } from './stuck-owners.ts';
@@ -148,6 +155,7 @@ async function judgedChanges(
     ...leavingObjects(applications, before, after, surroundings),
     ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
+    ...takenOverBySet(before, after, surroundings),
     ...droppedByItself(earlier, later),
     ...(await syncedFirst(before, after)),
   ];

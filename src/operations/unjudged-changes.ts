@@ -1,9 +1,9 @@
 import { join } from 'node:path/posix';
 import { isPutAway } from '../duplicates/apart.ts';
 import { dataKindsIn, dependenciesIn } from '../duplicates/chart-folders.ts';
-import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
+import { deploymentsOf, labelOf, ownerOf } from '../duplicates/deployments.ts';
 import { isManaged } from '../duplicates/managed.ts';
-import type { Manifest } from '../duplicates/manifest.ts';
+import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import type { Move } from '../duplicates/moves.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { isChartFile } from '../duplicates/roles.ts';
@@ -20,18 +20,20 @@ export function mendedIn(before: Scan, after: Scan): string[] {
 
 /** Owners that go on after a pause, or begin to prune or to force. They do at once what earlier commits have asked for. */
 export function armedAmong(kept: readonly Move[]): string[] {
-  const powersOf = (one: Manifest): string[] =>
-    isTrue(mapOf(one.deploys?.['spec'])['suspend'])
-      ? []
-      : deploymentsOf(one).flatMap(({ owner }) => [
-          ...(owner.prunes ? ['prune'] : []),
-          ...(owner.forces ? ['force'] : []),
-        ]);
   const deployers = kept.filter(({ after }) => after.deploys && (isManaged(after.owner) || !isPutAway(after)));
   return [...Map.groupBy(deployers, ({ after }) => after)].flatMap(([after, moves]) => {
-    const had = new Set(moves.flatMap(({ before }) => powersOf(before)));
-    return powersOf(after).every((one) => had.has(one)) ? [] : [labelOf(after)];
+    const [owner] = workingAs(after);
+    const were = moves.flatMap(({ before }) => workingAs(before));
+    // Flux forgets what leaves Git while it does not prune; Argo CD finds it by its mark
+    const hasPruned = were.some(({ tool, prunes }) => prunes || tool === 'flux');
+    const isArmed = (owner?.prunes && !hasPruned) || (owner?.forces && !were.some(({ forces }) => forces));
+    return isArmed ? [labelOf(after)] : [];
   });
+}
+
+function workingAs(one: Manifest): Owner[] {
+  if (one.kind === 'Application') return [ownerOf(one)];
+  return isTrue(mapOf(one.deploys?.['spec'])['suspend']) ? [] : deploymentsOf(one).map(({ owner }) => owner);
 }
 
 /** Those of which there are fewer than before. */

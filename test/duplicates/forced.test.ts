@@ -27,6 +27,7 @@ const claim = (size: string, more = ''): string =>
   `${manifest('v1', 'PersistentVolumeClaim', 'data', 'shop')}spec: {resources: {requests: {storage: ${size}}}, ${more}}\n`;
 const database = (size: string): string =>
   `${manifest('postgresql.cnpg.io/v1', 'Cluster', 'db', 'shop')}spec: {storage: {size: ${size}}}\n`;
+const MARK = '{kustomize.toolkit.fluxcd.io/force: enabled}';
 const FORCED = [expect.stringContaining('changed under force')];
 
 describe('data that changes', () => {
@@ -69,7 +70,7 @@ describe('data that changes', () => {
 });
 
 it.each([
-  ['prune: false', 'prune: true', 1],
+  ['prune: false', 'prune: true', 0],
   ['prune: true', 'prune: true, force: true', 1],
   ['prune: true, suspend: true', 'prune: true', 1],
   ['prune: true', 'prune: true, suspend: true', 0],
@@ -78,12 +79,33 @@ it.each([
   expect(said.filter((text) => text.includes('deletions of earlier commits'))).toHaveLength(count);
 });
 
+it('so may an Application that begins to prune', async () => {
+  const before = { 'own.yaml': application('db', 'db', '      enabled: false\n'), 'db/a.yaml': claim('5Gi') };
+  expect(await saidOf(before, { 'own.yaml': application('db', 'db') })).toEqual([
+    expect.stringContaining('earlier commits'),
+  ]);
+});
+
 describe('no second owner is', () => {
   const files = { 'apps/own.yaml': flux('db', 'db'), 'db/a.yaml': claim('5Gi') };
 
   it('a Kustomization among test data', async () => {
     const all = { ...files, 'root.yaml': flux('root', 'apps'), 'scripts/testdata/k.yaml': flux('check', './') };
     expect((await findingsOf(all)).filter((one) => one.includes('Claim'))).toEqual([]);
+  });
+
+  it('for sure a FluxInstance that begins in the same folder, however that is spelled', async () => {
+    const instance = `${manifest('fluxcd.controlplane.io/v1', 'FluxInstance', 'flux', 'flux-system')}spec: {sync: {path: apps}}`;
+    const found = await findingsOf({
+      ...files,
+      'later/flux.yaml': instance,
+      'apps/root.yaml': flux('root', './apps/'),
+    });
+    expect(found).toEqual([expect.stringMatching(/^possible/)]);
+  });
+
+  it('a Kustomization in the folder of a pipeline', async () => {
+    expect(await findingsOf({ ...files, '.github/stub.yaml': flux('check', 'db') })).toEqual([]);
   });
 
   it.each([
@@ -114,4 +136,36 @@ describe('no second owner is', () => {
     expect(await changesOf(before, { ...before, 'set.yaml': set('db', 'more') })).toEqual([]);
     expect(await changesOf(before, { ...before, 'set.yaml': set('more', 'db') })).toContain('redirects db');
   });
+});
+
+it.each([
+  [
+    'commonAnnotations',
+    { 'own.yaml': flux('db', 'db'), 'db/kustomization.yaml': `resources: [a.yaml]\ncommonAnnotations: ${MARK}` },
+    ['PersistentVolumeClaim'],
+  ],
+  [
+    'commonMetadata',
+    { 'own.yaml': owner(`prune: true, commonMetadata: {labels: ${MARK}}`) },
+    ['PersistentVolumeClaim'],
+  ],
+  ['an Application', { 'own.yaml': application('db', 'db', '    syncOptions: [Force=true]\n') }, FORCED],
+])('force that is set for everything, by %s', async (_, files, said) => {
+  const before = { ...files, 'db/a.yaml': claim('5Gi', 'storageClassName: a') };
+  expect(await saidOf(before, { 'db/a.yaml': claim('5Gi', 'storageClassName: b') })).toEqual(said);
+});
+
+it.each([
+  ['replicas: 3, ordinals: {start: 1}', ['0']],
+  ['replicas: 1, ordinals: {start: 1}', ['0', '2']],
+  ['replicas: 3, ordinals: {start: 7}', ['0..2']],
+  ['replicas: 4', []],
+])('three members that delete their claims become {%s}', async (fields, gone) => {
+  const set = (members: string): Files => ({
+    'own.yaml': flux('db', 'db'),
+    'db/a.yaml': `${manifest('apps/v1', 'StatefulSet', 'db', 'shop')}spec: {${members}, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, volumeClaimTemplates: [{metadata: {name: d}}]}`,
+  });
+  expect(await changesOf(set('replicas: 3'), set(fields))).toEqual(
+    gone.map((one) => `deletes PersistentVolumeClaim d-db-${one}`),
+  );
 });

@@ -190,3 +190,36 @@ it('a cluster that nobody deploys loses nothing because another one, with the sa
   expect(await changesOf(files, files)).toEqual([]);
   expect(await changesOf({ ...base, ...live }, files)).toEqual([]);
 });
+
+describe('an ApplicationSet that searches folders', () => {
+  const set = (revision: string): string =>
+    JSON.stringify({
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'ApplicationSet',
+      metadata: { name: 'all', namespace: 'argocd' },
+      spec: {
+        generators: [{ git: { revision, directories: [{ path: 'db' }] } }],
+        template: {
+          metadata: { name: 'db' },
+          spec: {
+            source: { path: 'db', repoURL: 'https://git.example.com/deploy.git' },
+            destination: { namespace: 'influxdb' },
+          },
+        },
+      },
+    });
+  const files = { 'root.yaml': application('root', 'apps'), 'db/c.yaml': claim('data') };
+
+  it('takes an Application over that its owner prunes', async () => {
+    expect(
+      await changesOf({ ...files, 'apps/a.yaml': cascading('db', 'db') }, { ...files, 'apps/a.yaml': set('main') }),
+    ).toContain(LOST);
+  });
+
+  it('is not judged where it searches another revision', async () => {
+    const root = folderOf({});
+    for (const revision of ['main', 'next']) commitIn(root, { ...files, 'apps/a.yaml': set(revision) });
+    const { changes } = await reportIn(root, { changedSince: 'HEAD~1..HEAD' });
+    expect(changes?.unread).toEqual([expect.stringContaining('ApplicationSet argocd/all searches')]);
+  });
+});

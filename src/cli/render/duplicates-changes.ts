@@ -82,7 +82,8 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
     ...more(handovers.length - MOST_OWNERS, 'changes of owners'),
     ...applications.slice(0, MOST).flatMap((one) => [...applicationLines(one, since, width, paint), '']),
     ...moved.slice(0, MOST).flatMap(({ before, after }) => {
-      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}. The first one ${isDeleted(before) ? 'is deleted' : 'stays behind'}, and the second one is created.`;
+      const group = before.group === after.group ? '' : ` of the group ${after.group}`;
+      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}${group}. The first one ${isDeleted(before) ? 'is deleted' : 'stays behind'}, and the second one is created.`;
       return [...wrapped(said, width, '', '  '), `  ${after.file}:${after.line}`];
     }),
     ...more(moved.length - MOST, 'changes of identity'),
