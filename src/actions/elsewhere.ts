@@ -16,7 +16,7 @@ const OTHERS: Readonly<Record<string, string>> = {
 };
 
 /** fluxcd.control-plane.io/operator, "ResourceSet": the label on what it applies. To suspend Kustomizations does not stop it. */
-const RESOURCE_SET = 'resourceset.fluxcd.controlplane.io/name';
+export const RESOURCE_SET = 'resourceset.fluxcd.controlplane.io/name';
 
 /** Programs that deploy to the cluster on which they run, by the name of their Deployment or StatefulSet. */
 const AGENTS: Readonly<Record<string, string>> = {

@@ -8,6 +8,7 @@ import { fieldOf, listAt } from '../inventory/fields.ts';
 import { isWorkClaim } from '../inventory/work-claims.ts';
 import type { Consequence } from '../model/change.ts';
 import type { JsonObject } from '../model/json.ts';
+import { ownersIn } from './claim-owners.ts';
 import { replacedBy } from './forced.ts';
 import { besideGuard, guardIn } from './guarded.ts';
 import { strangerOf } from './marked.ts';
@@ -60,7 +61,7 @@ const WAYS: readonly Way[] = [
   {
     group: 'argoproj.io',
     kind: 'Application',
-    how: 'deletes them at a sync: they have left Git and the sync prunes, or they are hooks',
+    how: 'deletes them at its next sync: they are hooks, or they have left Git and that sync prunes',
     event: prunedByHand,
     isByGit: true,
   },
@@ -197,21 +198,6 @@ const DEPLOYED = [
   ['', 'Namespace'],
   ['apiextensions.k8s.io', 'CustomResourceDefinition'],
 ] as const;
-
-/** All that claims belong to, up to the first owner: an operator's database, for example. */
-function ownersIn(view: ClusterView): Thing[] {
-  const found = new Map<string, Thing>();
-  const climb = ({ object }: Thing): void => {
-    for (const { uid } of object.metadata.ownerReferences ?? []) {
-      const owner = view.withUid(uid);
-      if (!owner || found.has(uid)) continue;
-      found.set(uid, owner);
-      climb(owner);
-    }
-  };
-  view.ofKind('', 'PersistentVolumeClaim').forEach(climb);
-  return [...found.values()];
-}
 
 /** What is deleted itself counts too, also where its disk stays. */
 function selfOf(thing: Thing, view: ClusterView): Deleted[] {

@@ -1,3 +1,4 @@
+import { RESOURCE_SET } from '../actions/elsewhere.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { isKept, trackedBy } from '../consequences/rules/argocd-resources.ts';
 import { tellsFlux } from '../consequences/rules/flux-resources.ts';
@@ -44,6 +45,13 @@ export function strangerOf(thing: Thing, view: ClusterView, hidden: Hidden): Str
       isUnsure: true,
     };
   }
+  const set = labels[RESOURCE_SET];
+  if (set !== undefined && annotations['fluxcd.controlplane.io/prune'] !== 'disabled')
+    return {
+      text: `ResourceSet ${set} of the Flux Operator has marked them, and can delete them`,
+      isByGit: true,
+      isUnsure: true,
+    };
   const release = annotations[`${HELM}name`];
   // a HelmRelease of Flux is an object of its own
   const isSpared =

@@ -34,9 +34,11 @@ export function unjudgedIn(view: ClusterView): Wanted[] {
     managedBy(application, view).flatMap(({ thing, seen }): Wanted[] => {
       if (!seen) return [];
       if (isHook(thing)) return [hook(application, thing)];
+      // no mark counts: in that revision the object may be a hook, or be replaced by force
+      const old = oldSync(application, thing);
+      if (old) return [old];
       const mayPrune = pruningOf(application) !== undefined && !isKept(thing, 'Prune');
-      if (!mayPrune || isCompared(application)) return [];
-      return [oldSync(application, thing) ?? stuck(application, thing, 'is not compared with Git')];
+      return mayPrune && !isCompared(application) ? [stuck(application, thing, 'is not compared with Git')] : [];
     }),
   );
   return [...flux, ...argo];
@@ -71,7 +73,7 @@ function oldSync(application: Thing, thing: Thing): Wanted | undefined {
   const { namespace = '', name } = object.metadata;
   return {
     thing,
-    by: `${nameOf(application)} still tries a sync of revision ${revision.slice(0, 12)}, which may prune it, whatever Git has now`,
+    by: `${nameOf(application)} still tries a sync of revision ${revision.slice(0, 12)}, which may delete it, whatever Git has now`,
     check: showOf(application),
     fix: [
       `end that sync while the guard is still there: ${commandLine(['argocd', 'app', 'terminate-op', `${namespace}/${name}`])}`,
@@ -85,7 +87,7 @@ function hook(application: Thing, thing: Thing): Wanted {
     by: `${nameOf(application)} deletes ${nameOf(thing)} at each sync, and makes it anew: it is a hook`,
     check: showOf(thing),
     fix: [
-      `take the hook annotation away from ${nameOf(thing)}, in Git and on the object. Prune=false does not keep a hook`,
+      `take the hook annotation away from ${nameOf(thing)}, in Git and on the object. Prune=false does not keep a hook. Then run audit again: a sync that still tries must end too`,
     ],
   };
 }

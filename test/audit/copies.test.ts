@@ -285,7 +285,7 @@ it.each([true, false])('a copied claim that waits for a sync with prune is a fin
   });
   const objects = [...places, location, app, ...disk('shop/a'), backup('all', [], csi(1))];
   const { weaknesses } = await audit(stillWorld({ objects }));
-  expect(weaknesses.flatMap(({ by }) => by).some((one) => one.includes('at a sync'))).toBe(requiresPruning);
+  expect(weaknesses.flatMap(({ by }) => by).some((one) => one.includes('at its next sync'))).toBe(requiresPruning);
 });
 
 describe('a copy that is none', () => {

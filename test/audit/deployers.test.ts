@@ -17,6 +17,7 @@ describe('who could delete a claim, though no object of this cluster says so', (
     ['an Argo CD elsewhere', { annotations: TRACKED }, 'Application hub has marked them, and is not on this cluster'],
     ['a Flux elsewhere', { labels: FLUX }, 'Kustomization apps has marked them, and is not on this cluster'],
     ['Helm', { annotations: RELEASE }, '"helm uninstall wiki -n shop"'],
+    ['the Flux Operator', { labels: { 'resourceset.fluxcd.controlplane.io/name': 'all' } }, 'ResourceSet all'],
   ])('%s', async (_what, marks, by) => {
     const [found] = await weaknessesIn(...claimed('data', 'Delete', marks));
     expect(found).toMatchObject({ id: 'deletion shop', by: [expect.stringContaining(by)] });
@@ -195,4 +196,14 @@ it.each([
 it('a claim whose PersistentVolume is gone is a danger', async () => {
   const claim = make('v1 PersistentVolumeClaim shop/data', { spec: { volumeName: 'gone' }, status: { phase: 'Lost' } });
   expect(await weaknessesIn(claim)).toMatchObject([{ id: 'lost shop', severity: 'data' }]);
+});
+
+it.each([
+  [true, [expect.stringContaining('(force)')]],
+  [false, []],
+])('a Kustomization whose force is %s, and a database that owns a claim', async (force, by) => {
+  const apps = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', { spec: { force } });
+  const database = make('postgresql.cnpg.io/v1 Cluster shop/db', { labels: FLUX });
+  const [found] = await weaknessesIn(apps, database, ...claimed('db-1', 'Delete', { owners: [database] }));
+  expect(found?.by).toEqual(by);
 });

@@ -122,6 +122,12 @@ describe('what goes on the day on which the guard is removed', () => {
     ]);
   });
 
+  it('and no mark keeps a claim from it: it may be a hook in that revision', async () => {
+    const retrying = { ...application('shop', DATA), operation: { sync: { revision: '682c0a6' } } };
+    const annotations = { 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' };
+    expect(await postponedIn(retrying, ...claimed('data', 'Delete', { labels: GUARD, annotations }))).toHaveLength(1);
+  });
+
   it('a claim that is a hook, in spite of Prune=false', async () => {
     const annotations = { 'argocd.argoproj.io/hook': 'Sync', 'argocd.argoproj.io/sync-options': 'Prune=false' };
     expect(

@@ -31,10 +31,12 @@ export const writeBacks: AuditRule = {
       });
     return [...Map.groupBy(found, ({ by }) => by)].map(([by, all]) => {
       const names = all.map(({ thing }) => thing.object.metadata.name).toSorted();
+      const policies = [...new Set(all.map(({ policy = 'Delete' }) => policy))].toSorted().join(' or ');
+      const isSure = all.every(({ policy }) => policy !== undefined);
       return {
         id: `policy ${by}`,
         severity: 'warning',
-        text: `${by} ${all[0]?.policy === undefined ? 'may set' : 'sets'} the policy of ${counted(names.length, 'volume')} back to ${all[0]?.policy ?? 'Delete'} when it is applied again. Then each disk goes with its claim.`,
+        text: `${by} ${isSure ? 'sets' : 'may set'} the policy of ${counted(names.length, 'volume')} back to ${policies} when it is applied again: ${names.slice(0, 3).join(', ')}${names.length > 3 ? ' and others' : ''}. Then the data goes with its claim.`,
         by: [],
         check: `kubectl get pv ${names.slice(0, 3).join(' ')} -o yaml | grep -i reclaimPolicy`,
         fix: [inManifest(all.map(({ thing }) => thing))],
