@@ -69,7 +69,8 @@ export function apartIn(collisions: readonly Collision[], manifests: readonly Ma
     // one more manifest that nobody deploys takes nothing away from two that are deployed
     if (loose.length === 0 || managed.length > 1) return replacedIn(managed, deployedBy);
     // the one that is deployed is there only if the other one is
-    if (managed.some((one) => loose.includes(firstOwnerOf(one, ownerOf)))) return undefined;
+    const firsts = new Set(loose.map((one) => firstOwnerOf(one, ownerOf)));
+    if (managed.some((one) => firsts.has(firstOwnerOf(one, ownerOf)))) return undefined;
     const applied = collision.manifests.filter((one) => isManaged(one.owner) || !isPutAway(one));
     const away = loose.find(isPutAway);
     if (away && applied.length < 2) return `${dirname(away.file)} may hold what is not applied`;

@@ -1,7 +1,7 @@
 import { join, normalize } from 'node:path/posix';
-import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, isOwnCluster } from './application.ts';
+import { fitsArgoGlob } from './argo-glob.ts';
 import { homeFolder, homeOf } from './identity.ts';
 import type { Naming } from './kustomization.ts';
 import { isManaged } from './managed.ts';
@@ -170,12 +170,8 @@ export function repositoryOf(url: string): string {
   return path.split(/[/:]+/).slice(-2).join('/');
 }
 
-/** Argo CD's patterns know no folders: `*` also stands for `/` (argo-cd util/glob). */
 function chosen(include: string, exclude: string): (file: string) => boolean {
-  if (include === '' && exclude === '') return () => true;
-  const matches = (file: string, pattern: string): boolean =>
-    matchesGlob(file.replaceAll('/', '\u0001'), pattern.replaceAll('/', '\u0001').replaceAll('**', '*'));
-  return (file) => (include === '' || matches(file, include)) && (exclude === '' || !matches(file, exclude));
+  return (file) => (include === '' || fitsArgoGlob(file, include)) && (exclude === '' || !fitsArgoGlob(file, exclude));
 }
 
 /** As kustomize-controller reads it: all that is below the path, named anew by its own fields (Flux, "Kustomization"). */

@@ -39,12 +39,13 @@ export function rolesOf(
     if (resources.has(file)) return undefined;
     if (parts.has(file)) return 'part';
     const chart = charts.size === 0 ? undefined : chartOf(file, charts);
-    // a template without expressions is an object as it stands
+    // a template without expressions is an object as it stands; Helm puts out none whose name begins with `_`
     if (chart !== undefined)
       return {
         tool: 'helm',
         folder: chart,
-        isObject: !text.includes('{{') && below(file, chart).startsWith('templates/'),
+        isObject:
+          !text.includes('{{') && below(file, chart).startsWith('templates/') && !basename(file).startsWith('_'),
       };
     if (isAmongPatches(dirname(file)) && !isWholeDeployer(text)) return 'part';
     // what a kustomization does not name, it leaves out; but an Application is often applied by hand, to begin with

@@ -148,7 +148,7 @@ async function judgedChanges(
   for (const one of unused) for (const next of below(one)) unused.add(next);
   const unreadable = new Set(later.unreadable.flatMap(({ file, reason }) => (reason === NOTHING ? [] : file)));
   const broken = new Set(found.removed.filter(({ file }) => unreadable.has(file)));
-  const abandoned = abandonedIn(earlier, later);
+  const isAbandoned = await abandonedIn(earlier, later);
   const removed = found.removed.filter((one) => isPrunable(one) && !unused.has(one) && !broken.has(one));
   const applications = redirected(found.kept, surroundings);
   const leaving = [
@@ -172,7 +172,7 @@ async function judgedChanges(
   const whyGone = (one: Manifest): string =>
     `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${orChart}`;
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
-  const isStuck = (one: Manifest): boolean => stuck.has(one.owner?.label ?? '') || abandoned.has(homeOf(one));
+  const isStuck = (one: Manifest): boolean => stuck.has(one.owner?.label ?? '') || isAbandoned(one);
   return {
     moved: moved.filter(({ before: one }) => !isStuck(one)),
     applications: applications.map((one) => ({ ...one, isStuck: stuck.has(labelOf(one.after)) })),
@@ -239,7 +239,7 @@ function redirected(kept: readonly Move[], surroundings: Surroundings): Redirect
   );
   return [...Map.groupBy(both, (one) => identityKey(one.after, surroundings)).values()].flatMap((moves) => {
     const targets = (side: 'before' | 'after'): Defined[] =>
-      firstOfEachSet([...new Set(moves.map((one) => one[side]))]).map((one) => ({
+      eachOnce(moves.map((one) => one[side])).map((one) => ({
         one,
         target: applicationTargetOf(one.deploys ?? {}),
       }));
@@ -247,10 +247,10 @@ function redirected(kept: readonly Move[], surroundings: Surroundings): Redirect
   });
 }
 
-/** Of several Applications of one name, a set makes only the first (fact 77). */
-function firstOfEachSet(all: readonly Manifest[]): Manifest[] {
-  const keyOf = (one: Manifest): unknown =>
-    isOfSet(one) ? [one.file, one.line, one.madeBy, one.owner?.label].join('\0') : one;
+/** One file may be reached in many ways. Of several Applications of one name, a set makes only the first (fact 77). */
+function eachOnce(all: readonly Manifest[]): Manifest[] {
+  const keyOf = (one: Manifest): string =>
+    JSON.stringify([one.file, one.line, isOfSet(one) ? [one.madeBy, one.owner?.label] : one.deploys]);
   return [...Map.groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
 }
 

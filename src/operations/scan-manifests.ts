@@ -89,6 +89,8 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles):
     objects: 0,
   };
   for (const root of roots) await scanRoot(root, await from.list(root.paths), from, into);
+  for (const { folder } of into.unrendered.values())
+    into.unread.push(await unreadFile(join(folder, '.helmignore'), from));
   return {
     ...into,
     unrendered: [...into.unrendered.values()],
@@ -186,8 +188,14 @@ async function noteIgnoreFiles(given: readonly string[], from: ManifestFiles, in
   for (const path of new Set(['.', ...given].map((folder) => shownPath(`${folder}/.sourceignore`)))) {
     const file = await from.find(path);
     if (file) into.notSeen.unshift({ file: file.shown, line: 1, reason });
-    into.unread.push({ what: path, by: '', how: file ? await from.read(file).catch(messageOf) : '' });
+    into.unread.push(await unreadFile(path, from));
   }
+}
+
+/** Also of one that is not there: a new one is a change too. */
+async function unreadFile(path: string, from: ManifestFiles): Promise<Unread> {
+  const file = await from.find(path);
+  return { what: path, by: '', how: file ? await from.read(file).catch(messageOf) : '' };
 }
 
 /** What was read of one root so far. */

@@ -1,7 +1,8 @@
 import { normalize } from 'node:path/posix';
 import { isPutAway } from '../duplicates/apart.ts';
+import { belowAmong } from '../duplicates/below.ts';
 import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
-import { homeFolder } from '../duplicates/identity.ts';
+import { homeFolder, homeOf } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { guardOf, prunableAmong } from '../duplicates/prune.ts';
@@ -64,11 +65,18 @@ export async function folderAfter(path: string, before: Scan, after: Scan): Prom
   return found.includes(true) ? 'there' : 'gone';
 }
 
-/** Folders of clusters that are gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */
-export function abandonedIn(before: Scan, after: Scan): ReadonlySet<string> {
+/** Tells what was in a cluster whose folder is gone as a whole. Flux there does not find the path from which it begins, and deletes nothing. */
+export async function abandonedIn(before: Scan, after: Scan): Promise<(one: Manifest) => boolean> {
   const begun = before.manifests.flatMap(deploymentsOf).filter(({ owner }) => owner.begins !== undefined);
   const [were, left] = [before, after].map(({ files }) => new Set(files.map(({ shown }) => homeFolder(shown))));
-  return new Set(
+  const homes = new Set(
     begun.map(({ owner }) => owner.home).filter((home) => home !== '' && were?.has(home) && !left?.has(home)),
   );
+  const paths = new Set<string | undefined>();
+  for (const { owner, path } of begun) if ((await folderAfter(path, before, after)) === 'gone') paths.add(owner.begins);
+  const below = belowAmong(before.manifests);
+  const found = new Set(before.manifests.filter(({ owner }) => paths.has(owner?.begins)));
+  // a Set gives what is added while it is read
+  for (const one of found) for (const next of below(one)) found.add(next);
+  return (one) => found.has(one) || homes.has(homeOf(one));
 }

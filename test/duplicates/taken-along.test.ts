@@ -223,3 +223,17 @@ describe('an ApplicationSet that searches folders', () => {
     expect(changes?.unread).toEqual([expect.stringContaining('ApplicationSet argocd/all searches')]);
   });
 });
+
+it('Flux deletes nothing where the folder from which it begins is gone, whatever that is called', async () => {
+  const cluster = (name: string): Files => ({
+    [`start/${name}/own.yaml`]: flux('root', `start/${name}`),
+    [`start/${name}/c.yaml`]: claim(name),
+  });
+  expect(await changesOf({ ...cluster('east'), ...cluster('west') }, cluster('east'))).toEqual([]);
+});
+
+it('Helm does not render a template whose name begins with _', async () => {
+  const chart = { 'own.yaml': application('db', 'db'), 'db/Chart.yaml': 'name: db' };
+  const renamed = { ...chart, 'db/templates/_c.yaml': claim('data') };
+  expect(await changesOf({ ...chart, 'db/templates/c.yaml': claim('data') }, renamed)).toContain(LOST);
+});

@@ -42,6 +42,7 @@ describe('a change of what drctl does not read is not judged', () => {
     ['files that a source ignores', fleet, { 'git.yaml': own("ignore: '*.yaml'") }, [FILES]],
     ['not its interval', fleet, { 'git.yaml': own('interval: 1m') }, []],
     ['a new .sourceignore', fleet, { '.sourceignore': 'shop/' }, ['.sourceignore']],
+    ['a new .helmignore', { ...argo, 'c/Chart.yaml': 'name: c' }, { 'c/.helmignore': 'pvc.yaml' }, ['c/.helmignore']],
     ['a namespace above a remote base', nested, { 'shop/kustomization.yaml': 'resources: [db]\nnamespace: b' }, [BASE]],
     ['a prefix beside it', nested, { 'shop/db/kustomization.yaml': remote('namePrefix: a-') }, [BASE]],
     ['its folder is left out', nested, { 'shop/kustomization.yaml': 'resources: [settings.yaml]' }, [BASE]],
