@@ -138,7 +138,7 @@ export function accidentsIn(view: ClusterView, hidden: ReadonlyMap<string, strin
         ? []
         : [
             {
-              text: `${nameOf(thing)} ${how}${definitionText(follows)}${unlessText(thing, happens)}${resumedText(thing)}`,
+              text: `${nameOf(thing)} ${how}${definitionText(follows) || ownerText(follows, view)}${unlessText(thing, happens)}${resumedText(thing)}`,
               check: showOf(thing),
               deletes,
               isByGit,
@@ -172,6 +172,15 @@ export function accidentsIn(view: ClusterView, hidden: ReadonlyMap<string, strin
 function definitionText(follows: readonly Consequence[]): string {
   const name = follows.find(({ object }) => object.kind === 'CustomResourceDefinition')?.object.name;
   return name === undefined ? '' : ` (CustomResourceDefinition ${name} goes too, and with it each object of its kind)`;
+}
+
+/** A claim that is marked to be left alone does not look as if it were in danger. */
+function ownerText(follows: readonly Consequence[], view: ClusterView): string {
+  const owner = follows.find(
+    ({ object: { kind, uid } }) =>
+      kind !== 'StatefulSet' && view.ownedBy(uid).some(({ object }) => object.kind === 'PersistentVolumeClaim'),
+  )?.object;
+  return owner ? ` (${owner.kind} ${owner.name} goes too, and with it the claims that it owns)` : '';
 }
 
 /** What is suspended does all that it has missed, seconds after somebody resumes it. */

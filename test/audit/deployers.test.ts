@@ -207,3 +207,11 @@ it.each([
   const [found] = await weaknessesIn(apps, database, ...claimed('db-1', 'Delete', { owners: [database] }));
   expect(found?.by).toEqual(by);
 });
+
+it('names the owner through which a marked claim goes', async () => {
+  const apps = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', { spec: { prune: true } });
+  const database = make('postgresql.cnpg.io/v1 Cluster shop/db', { labels: FLUX });
+  const annotations = { 'kustomize.toolkit.fluxcd.io/prune': 'disabled' };
+  const [found] = await weaknessesIn(apps, database, ...claimed('db-1', 'Delete', { owners: [database], annotations }));
+  expect(found?.by[0]).toContain('Cluster db goes too');
+});

@@ -200,6 +200,7 @@ function plan(
     mind: [
       ...(written.length > 0 ? [notGuarded(written)] : []),
       ...(unplaced.length > 0 ? [notPlaced(unplaced)] : []),
+      IN_GIT,
       REMOVAL,
     ].join('. '),
   };
@@ -214,6 +215,9 @@ function tooLate(namespace: string, leaving: readonly KubeObject[]): Planned {
     next: [`keep the disks at once: abort this run, then drctl run keep-volumes --param namespace=${namespace}`],
   };
 }
+
+/** Client-side apply removes all labels of an object when its manifest loses the last one, or says `labels: null`. */
+const IN_GIT = `If these objects are in Git, put the label ${GUARDED}: "true" there too: a sync can take it away, and the guard with it`;
 
 const REMOVAL = `To remove the guard, first keep the disks (drctl run keep-volumes), and mend what "drctl audit" calls postponed or orphan. Then: kubectl delete ${POLICY.toReversed()
   .map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
