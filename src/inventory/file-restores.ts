@@ -12,6 +12,14 @@ export interface FileRestore {
   readonly claim?: string;
 }
 
+/** Names of the Restores that `velero/restore` makes begin with it. */
+export const OWN_RESTORE = 'drctl-';
+
+/** Then a step has chosen the backup, and says how old it is. Of any other restore nobody has looked at that. */
+export function isRestoredByStep({ restoredBy }: Pick<ClaimFacts, 'restoredBy'>): boolean {
+  return restoredBy?.startsWith(OWN_RESTORE) === true;
+}
+
 const VELERO = 'velero.io/v1';
 const KINDS = [
   [VELERO, 'PodVolumeRestore'],

@@ -1,4 +1,5 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
+import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import type { Finding } from '../model/proof.ts';
@@ -41,19 +42,22 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
 }
 
-/** How old the data is on volumes that somebody has made from snapshots since the disaster. */
+/** How old the data is on volumes that somebody has made from snapshots or backups since the disaster. */
 function asOf(claims: readonly ClaimFacts[], at: Indexed): string {
-  const times = claims.flatMap(({ volumeName, restoredBy }) => {
-    // the step that had Velero restore says how old its backup is
-    if (restoredBy !== undefined) return [];
-    const disk = at.disks?.get(ec2VolumeIdOf(at.pvs.get(volumeName ?? '')?.handle ?? '') ?? '');
-    const taken = disk && isYoung(disk.createTime, at) ? at.sources.get(disk.id)?.taken : undefined;
-    return taken ?? [];
+  // the step that had Velero restore says how old its backup is
+  const others = claims.filter((claim) => !isRestoredByStep(claim));
+  const times = others.flatMap(({ volumeName, restoredBy = '' }) => {
+    const pv = at.pvs.get(volumeName ?? '');
+    const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle ?? '') ?? '');
+    if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at)) return [];
+    const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, at.backups.get(restoredBy)];
+    return ended ? [{ time: ended, what: 'backup' }] : taken === undefined ? [] : [{ time: taken, what: 'snapshot' }];
   });
-  const [oldest] = times.toSorted();
+  const [oldest] = times.map(({ time }) => time).toSorted();
+  const from = [...new Set(times.map(({ what }) => (times.length === 1 ? `a ${what}` : `${what}s`)))].join(' and ');
   return oldest === undefined
     ? ''
-    : `; ${counted(times.length, 'volume')} made from ${times.length === 1 ? 'a snapshot' : 'snapshots'}, the oldest of ${oldest.slice(0, 16)}Z: what was written later is not there`;
+    : `; ${counted(times.length, 'volume')} made from ${from}, the oldest of ${oldest.slice(0, 16)}Z: what was written later is not there`;
 }
 
 /** Their PersistentVolumes were made again over disks that bear the claim's name, and another cluster may have such a claim too. */

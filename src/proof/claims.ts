@@ -1,5 +1,5 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
-import { isFilled } from '../inventory/file-restores.ts';
+import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isPicked } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
@@ -122,7 +122,7 @@ function besideAnother(claim: ClaimFacts, pv: PvFacts, { waiting, chosen, before
 function ofAnotherLife(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
   const name = `${claim.namespace}/${claim.name}`;
   const disk = at.disks?.get(diskOf(pv));
-  if (!disk || at.chosen.has(name) || claim.restoredBy !== undefined) return undefined;
+  if (!disk || at.chosen.has(name) || isRestoredByStep(claim)) return undefined;
   const doubt = (why: string): Finding => ({
     state: 'unseen',
     text: `Claim ${name} is on volume ${disk.id}, ${why}. If it is right: --choose ${name}=${disk.id}`,
@@ -149,7 +149,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   if (owner !== undefined && owner !== name && !at.chosen.has(name))
     return { state: 'bad', text: `Claim ${name} is on volume ${id}, which was made for claim ${owner}`, look };
   // a disk that moved here long before the disaster has this cluster's data
-  if (at.foreign.has(id) && isYoung(pv.createdAt ?? '', at) && claim.restoredBy === undefined && !at.chosen.has(name)) {
+  if (at.foreign.has(id) && isYoung(pv.createdAt ?? '', at) && !isRestoredByStep(claim) && !at.chosen.has(name)) {
     const clusters = disk.clusters.length > 0 ? disk.clusters : (at.sources.get(id)?.clusters ?? []);
     const text = `Claim ${name} is on volume ${id}, which has data of cluster ${clusters.join(' and ')}. If that is right: --choose ${name}=${id}`;
     return { state: 'bad', text, look };

@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { type DiskScope, snapshotsOfNamespace } from '../inventory/disks.ts';
+import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { LATELY } from '../inventory/lately.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -33,7 +34,7 @@ function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 's
 /** The claim is on a disk that looks right, and one of its snapshots from before the disaster may have better data. */
 export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed): Finding | undefined {
   const name = `${claim.namespace}/${claim.name}`;
-  if (!isInDoubt(disk, at) || at.chosen.has(name) || claim.restoredBy !== undefined) return undefined;
+  if (!isInDoubt(disk, at) || at.chosen.has(name) || isRestoredByStep(claim)) return undefined;
   const [newest] = (at.snapshots.get(claim.name) ?? [])
     .filter(({ startTime, state, isCopied }) => state === 'completed' && !isCopied && !isSince(startTime, at))
     .filter(({ volumeId }) => volumeId !== disk.id)

@@ -45,3 +45,27 @@ it.each([
   const wrong = wrongIn(await look({ objects, volumes: [disk('vol-0', { createTime })], snapshots }));
   expect(wrong.filter((text) => text.includes('began earlier than --incident-start'))).toHaveLength(doubts);
 });
+
+it.each([
+  ['by-hand', 1],
+  ['drctl-0123', 0],
+])('a claim that Restore %s brought back, beside a newer snapshot', async (name, doubts) => {
+  const velero = (kind: string, more: object) => ({
+    apiVersion: 'velero.io/v1',
+    kind,
+    metadata: { name, namespace: 'velero' },
+    ...more,
+  });
+  const restored = { ...claim, metadata: { ...claim.metadata, labels: { 'velero.io/restore-name': name } } };
+  const objects = [
+    restored,
+    volume,
+    velero('Restore', { spec: { backupName: name } }),
+    velero('Backup', { status: { startTimestamp: BEFORE } }),
+  ];
+  const volumes = [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-used', tags: OWN_TAGS })];
+  const snapshots = [snapshot('snap-used', BEFORE), snapshot('snap-own', NIGHT)];
+  expect(wrongIn(await look({ objects, volumes, snapshots }))).toHaveLength(doubts);
+  const [alone] = await look({ objects, volumes, snapshots: snapshots.slice(0, 1) });
+  expect(alone?.lost?.includes('a backup, the oldest of 2026-03-01')).toBe(doubts === 1 || undefined);
+});

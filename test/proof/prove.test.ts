@@ -60,8 +60,8 @@ describe('the last look', () => {
       /^unseen: .*by-hand/,
     );
     for (const world of worlds)
-      expect((await look(world))[0]?.text).toBe(
-        '1 of 1 claims of shop are Bound: 0 on old volumes, 1 restored from a backup',
+      expect((await look(world))[0]?.text).toMatch(
+        /^1 of 1 claims of shop are Bound: 0 on old volumes, 1 restored from a backup(?:$|; .* of 2026-01-01)/,
       );
   });
 

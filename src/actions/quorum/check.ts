@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { emptyCopies } from '../../inventory/copies.ts';
+import { numberAt } from '../../inventory/fields.ts';
 import { survey } from '../../inventory/survey.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import { PROXY_FORM, proxyScopesOf, proxyUrlOf } from '../../model/proxy-url.ts';
 import { CANNOT_SEE, isForbidden, type ReadWorld } from '../../ports/read-world.ts';
+import { REPLICAS_NOTE } from '../members.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type Answers, type MemberState, PATHS, SERVICES, stateOf } from './answers.ts';
 import { type Facts, memberVolume, volumesEvidence, withoutTwins } from './volumes.ts';
@@ -42,7 +44,10 @@ const input = z
 
 type Input = z.infer<typeof input>;
 
-type Seen = { readonly facts: Facts } | { readonly states: readonly MemberState[] };
+type OfMembers = { readonly facts: Facts } | { readonly states: readonly MemberState[] };
+
+/** `size`: how many members the StatefulSet has, or gets when drctl starts it; 0 where it is not there. */
+type Seen = OfMembers & { readonly size: number };
 
 /**
  * All members start or none, because members with empty volumes form a healthy quorum that has lost everything (fact 28).
@@ -55,14 +60,15 @@ export const quorumCheck = defineAction<ReadWorld, Input, Seen>({
   kind: 'converge',
   input,
   touches: ({ namespace, stage, url = '' }) => [
-    ...(stage === 'volumes' ? ['PersistentVolumeClaim', 'PersistentVolume'] : ['StatefulSet', 'Pod']).flatMap((kind) =>
-      onEitherCluster({
-        verbs: [],
-        kinds: [kind],
-        worst: 'safe',
-        atMost: 0,
-        ...(kind !== 'PersistentVolume' && { namespaces: [namespace] }),
-      }),
+    ...['StatefulSet', ...(stage === 'volumes' ? ['PersistentVolumeClaim', 'PersistentVolume'] : ['Pod'])].flatMap(
+      (kind) =>
+        onEitherCluster({
+          verbs: [],
+          kinds: [kind],
+          worst: 'safe',
+          atMost: 0,
+          ...(kind !== 'PersistentVolume' && { namespaces: [namespace] }),
+        }),
     ),
     ...proxyScopesOf(ofMember(url, SAMPLE)),
   ],
@@ -70,7 +76,20 @@ export const quorumCheck = defineAction<ReadWorld, Input, Seen>({
   plan,
 });
 
-async function observe(given: Input, world: ReadWorld, { endpoint, cluster, impactAt }: Situation): Promise<Seen> {
+async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
+  const { namespace, statefulSet: name } = given;
+  const set = await world.kube(situation.endpoint).get({ apiVersion: 'apps/v1', kind: 'StatefulSet', namespace, name });
+  const size = set
+    ? Math.max(numberAt(set, 'spec', 'replicas') ?? 1, Number(set.metadata.annotations?.[REPLICAS_NOTE]) || 0)
+    : 0;
+  return { size, ...(await observeMembers(given, world, situation)) };
+}
+
+async function observeMembers(
+  given: Input,
+  world: ReadWorld,
+  { endpoint, cluster, impactAt }: Situation,
+): Promise<OfMembers> {
   if (given.stage === 'ready')
     return { states: await Promise.all(membersOf(given).map((one) => ask(one, given, world))) };
   const { claims, volumes, cloud } = await survey(world, {
@@ -121,6 +140,15 @@ function claimsOf(given: Input): string[] {
 }
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
+  if (seen.size > given.members)
+    return {
+      effect: 'blocked',
+      because: `StatefulSet ${given.namespace}/${given.statefulSet} has ${seen.size} members, and this step looks at ${given.members}: the others could start on empty volumes`,
+      next: [
+        `in a copy of the runbook, give each step about ${given.statefulSet} its ${seen.size} members and their claims`,
+      ],
+      lasting: true,
+    };
   return 'facts' in seen ? planVolumes(given, seen.facts, situation) : planReady(given, seen.states);
 }
 

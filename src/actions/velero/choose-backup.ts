@@ -104,6 +104,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
     guards: [
       ...foreign(backup, before, wanted),
       ...newerOne(backup, partial, wanted),
+      ...ofAnotherSchedule(backup, all.filter(hasData), wanted),
       ...selectedOnly(backup, before, wanted),
       ...doubtsOf(backup, before[1], wanted, now),
       ...(gone.length > 0 ? gone : noCopySeen(backup, before.slice(1), wanted)),
@@ -121,14 +122,8 @@ function nothingWhole([first]: readonly BackupFacts[], { namespace, kinds = [] }
 }
 
 /** One object of somebody else is enough for a backup to end with errors: a much newer one may still have all that is wanted. */
-function newerOne(
-  chosen: BackupFacts,
-  partial: readonly BackupFacts[],
-  { backup, impactAt }: Wanted,
-): Chosen['guards'] {
-  const isMuchNewer = ({ startedAt = '' }: BackupFacts): boolean =>
-    Date.parse(startedAt) - Date.parse(chosen.startedAt ?? '') > DAY_MS && Date.parse(startedAt) < Date.parse(impactAt);
-  const newer = backup === undefined ? partial.find(isMuchNewer) : undefined;
+function newerOne(chosen: BackupFacts, partial: readonly BackupFacts[], wanted: Wanted): Chosen['guards'] {
+  const newer = muchNewerAmong(partial, chosen, wanted);
   if (!newer) return [];
   const { name, startedAt = '', errors } = newer;
   return [
@@ -141,6 +136,35 @@ function newerOne(
       ],
     },
   ];
+}
+
+/** The Schedule of the step may have stopped, while another one, or a person, has gone on. */
+function ofAnotherSchedule(chosen: BackupFacts, all: readonly BackupFacts[], wanted: Wanted): Chosen['guards'] {
+  const own = all.filter((one) => one.phase === 'Completed' && !one.isFound && concerns(one, wanted.namespace));
+  const newer = muchNewerAmong(
+    own.filter((one) => !isAsked(one, wanted)),
+    chosen,
+    wanted,
+  );
+  if (!newer) return [];
+  const { name, startedAt = '' } = newer;
+  return [
+    {
+      guard: guardOf('other-schedule', chosen.name, name, true),
+      because: `backup ${chosen.name} is of ${chosen.startedAt ?? ''}. A newer one, ${name} of ${startedAt}, is not of Schedule ${wanted.schedule ?? ''}, and may have what is wanted`,
+      next: [
+        `see what it holds: velero backup describe ${name} --details`,
+        `to take that one: backup: ${name} in the step`,
+      ],
+    },
+  ];
+}
+
+/** The newest one before the incident start, if it is more than a day newer than the chosen one. None where a person has named that. */
+function muchNewerAmong(all: readonly BackupFacts[], chosen: BackupFacts, wanted: Wanted): BackupFacts | undefined {
+  const timeOf = ({ startedAt = '' }: BackupFacts): number => Date.parse(startedAt);
+  const newer = all.filter((one) => timeOf(one) - timeOf(chosen) > DAY_MS && timeOf(one) < Date.parse(wanted.impactAt));
+  return wanted.backup === undefined ? newer.toSorted((a, b) => timeOf(b) - timeOf(a))[0] : undefined;
 }
 
 /** What it left out, nobody can tell from its labels alone. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { textAt } from '../../inventory/fields.ts';
+import { OWN_RESTORE } from '../../inventory/file-restores.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { type Stray, straysIn, withOwners } from '../../inventory/strays.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
@@ -146,7 +147,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
     backupsIn(kube, namespace),
     locationsIn(kube, namespace),
     schedulesIn(kube, namespace),
-    kube.get({ apiVersion: VELERO_API, kind: 'Restore', namespace, name: restoreNameOf(situation) }),
+    kube.get({ apiVersion: VELERO_API, kind: 'Restore', namespace, name: restoreNameOf(given, situation) }),
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     Promise.all(
       given.expect.map(async (one) => {
@@ -191,9 +192,9 @@ function expectedClaims({ expect }: Input): string[] {
   return expect.flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? [name] : []));
 }
 
-/** One name for one step and one disaster: asked for twice, it is made once. */
-function restoreNameOf({ address, impactAt = '' }: Situation): string {
-  return `drctl-${shortDigest(digestOf([address, impactAt]))}`;
+/** One name for one step, namespace and disaster: asked for twice, it is made once. */
+function restoreNameOf({ namespace }: Input, { address, impactAt = '' }: Situation): string {
+  return `${OWN_RESTORE}${shortDigest(digestOf([address, namespace, impactAt]))}`;
 }
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
@@ -350,7 +351,7 @@ function looseDoubt({ name, claim, disk }: Stray): Chosen['guards'][number] {
 }
 
 function newItem(given: Input, backup: BackupFacts, because: string, situation: Situation): Item {
-  const name = restoreNameOf(situation);
+  const name = restoreNameOf(given, situation);
   const excluded = given.volumes === 'never' ? ['PersistentVolume', 'PersistentVolumeClaim'].map(resourceOf) : [];
   const spec: { [key: string]: Json } = {
     backupName: backup.name,

@@ -265,3 +265,17 @@ describe('what a member says', () => {
     expect(stateOf(service, 'one-0', answers)).toMatchObject({ ready: isReady, says });
   });
 });
+
+it.each([
+  [{}, 5, 'blocked'],
+  [{ 'drctl/rebind-replicas': '5' }, 0, 'blocked'],
+  [{ 'drctl/rebind-replicas': '3' }, 0, 'satisfied'],
+])('a step for three members, and a set with the notes %j that has %i: %s', async (annotations, replicas, effect) => {
+  const set = {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'zookeeper', namespace: 'shop', annotations },
+    spec: { replicas },
+  };
+  expect(await volumes([{}, {}, {}], [...three.flatMap(member), set])).toMatchObject({ effect });
+});

@@ -146,3 +146,18 @@ test('a backup whose snapshots were deleted is not taken without a word, and the
     { guard: { name: 'snapshots-gone' }, next: [expect.stringContaining('backup: older')] },
   ]);
 });
+
+test.each<[string, Partial<BackupFacts>, string[]]>([
+  ['of another Schedule', { schedule: 'nightly' }, ['other-schedule']],
+  ['that a person made', {}, ['other-schedule']],
+  ['that another cluster made', { schedule: 'nightly', isFound: true }, []],
+  ['of another namespace', { schedule: 'nightly', namespaces: ['blog'] }, []],
+])('a much newer backup %s, beside the Schedule of the step', (_what, like, names) => {
+  const old = backup('old', '01', { schedule: 'hourly', startedAt: '2026-11-17T01:00:00Z' });
+  const { guards } = chooseBackup(
+    [old, backup('new', '11', like)],
+    { namespace: 'shop', schedule: 'hourly', impactAt: IMPACT },
+    0,
+  );
+  expect(guards.map(({ guard }) => guard.name)).toEqual(names);
+});
