@@ -212,6 +212,9 @@ export async function clusterNames(
   const looked = ids.length === 0 ? [] : await cloud.volumes({ ids });
   // a PersistentVolume that somebody wrote by hand may stand on another cluster's volume: it says nothing of this one
   const names = new Set(pvs.map((pv) => `${pv.handle ?? ''} ${pv.name}`));
-  const made = looked.filter(({ id, madeFor }) => names.has(`${id} ${madeFor.pv ?? ''}`));
+  // nor does a disk from a snapshot: Velero gives it the tags of the old one
+  const made = looked.filter(
+    ({ id, madeFor, snapshotId }) => snapshotId === undefined && names.has(`${id} ${madeFor.pv ?? ''}`),
+  );
   return { ...clusterNamesOf(eksArn, made), ...(lost && { lost }) };
 }

@@ -140,7 +140,9 @@ function newerOne(chosen: BackupFacts, partial: readonly BackupFacts[], wanted: 
 
 /** The Schedule of the step may have stopped, while another one, or a person, has gone on. */
 function ofAnotherSchedule(chosen: BackupFacts, all: readonly BackupFacts[], wanted: Wanted): Chosen['guards'] {
-  const own = all.filter((one) => one.phase === 'Completed' && !one.isFound && concerns(one, wanted.namespace));
+  const own = all.filter(
+    (one) => one.phase === 'Completed' && (!one.isFound || chosen.isFound) && concerns(one, wanted.namespace),
+  );
   const newer = muchNewerAmong(
     own.filter((one) => !isAsked(one, wanted)),
     chosen,

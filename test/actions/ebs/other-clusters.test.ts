@@ -77,6 +77,13 @@ describe('an EC2 volume of another cluster with the same namespace and claims', 
     expect(keysOf(await hold({ objects, volumes: [own, theirs, disk('vol-1', 'staging')] }, {}))).toEqual(['vol-0']);
   });
 
+  it('nor because of one that was restored from a snapshot, with its name and tags', async () => {
+    const objects = [pvObject(), pvObject({ name: 'pv-9', claim: 'test/x', handle: 'vol-9' })];
+    const copy = { ...disk('vol-9', 'staging', madeFor('pv-9')), snapshotId: 'snap-9' };
+    const volumes = [disk('vol-0', 'prod', madeFor('pv-0')), copy, disk('vol-1', 'staging')];
+    expect(keysOf(await snapshot({ objects, volumes }, {}))).toEqual(['vol-0']);
+  });
+
   it('alone does not make up a namespace', async () => {
     const theirs = { volumes: [disk('vol-1', 'staging')] };
     for (const planned of [await hold(theirs), await snapshot(theirs)])
