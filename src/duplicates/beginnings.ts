@@ -9,10 +9,18 @@ import type { Manifest } from './manifest.ts';
 export function beginningsAmong(manifests: readonly Manifest[]): (collision: Collision) => readonly string[] {
   const ownerOf = ownersAmong(manifests);
   const depth = commonDepth(manifests);
+  const topOf = ({ file }: Manifest): string[] =>
+    file
+      .split('/')
+      .slice(0, -1)
+      .slice(depth, depth + 1);
+  const begun = new Set(manifests.filter(({ owner }) => owner?.begins !== undefined).flatMap(topOf));
   return (collision) => {
     const firsts = collision.manifests.map((one) => firstOwnerOf(one, ownerOf));
     if (firsts.some((one, at) => one === collision.manifests[at])) return [];
-    const [one, other] = new Set(firsts.flatMap(({ file }) => file.split('/').slice(0, -1)[depth] ?? []));
+    // owners of one name in both clusters lead to one first owner
+    const own = collision.manifests.flatMap(topOf).filter((top) => begun.has(top));
+    const [one, other] = new Set([...firsts.flatMap(topOf), ...own]);
     return other === undefined
       ? []
       : [`${one} and ${other} are taken to be for one cluster. If they are not: --root DIR for each`];

@@ -28,6 +28,8 @@ export interface Deployment {
   readonly reads: (file: string) => boolean;
   /** Argo CD takes a folder with a `Chart.yaml` for a chart, unless the source says `directory`. */
   readonly findsCharts?: true;
+  /** The source has settings under `directory`: Argo CD then builds no kustomization in the folder (argo-cd, `ExplicitType`). */
+  readonly isDirectory?: boolean;
   /** The settings of programs that Argo CD runs in the folder, and drctl does not. */
   readonly programs?: { readonly plugin: Json | undefined; readonly jsonnet: JsonObject };
   /** For `${NAME}` in manifests; undefined where nothing is filled in. */
@@ -130,6 +132,7 @@ function ofApplication(one: Manifest): Deployment[] {
       fields: {},
       namespace: destination.namespace || undefined,
       recurses: isTrue(directory['recurse']),
+      isDirectory: isTrue(directory['recurse']) || ['include', 'exclude'].some((field) => textOf(directory[field])),
       programs: { plugin: source['plugin'] ?? undefined, jsonnet: mapOf(directory['jsonnet']) },
       ...(source['directory'] === undefined && { findsCharts: true }),
       reads: chosen(textOf(directory['include']) ?? '', textOf(directory['exclude']) ?? ''),

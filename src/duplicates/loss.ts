@@ -1,7 +1,7 @@
 import type { Collision } from './find.ts';
 import { isArgoObject } from './identity.ts';
 import type { Owner } from './manifest.ts';
-import { guardOf, isOfSet, RELEASE, takenFrom } from './prune.ts';
+import { guardOf, isBuiltIn, isOfSet, RELEASE, takenFrom } from './prune.ts';
 import { isManaged } from './managed.ts';
 
 /** What becomes of an object with several owners when one of them goes. */
@@ -19,7 +19,9 @@ export interface Loss {
  * An Application, or a Kustomization of Flux, marks what it applies as its own. It deletes that when it leaves its source, or when
  * it is deleted itself, whoever else has a manifest of it (facts 57 and 58; argo-cd issue 22607).
  */
-export function lossOf({ manifests, kind, group }: Collision, values: readonly unknown[]): Loss {
+export function lossOf({ manifests, kind, group, name }: Collision, values: readonly unknown[]): Loss {
+  if (isBuiltIn({ kind, group, name }))
+    return { text: 'Kubernetes refuses to delete it.', isGrave: false, isNone: true };
   const owners = new Map(manifests.flatMap(({ owner }) => (isManaged(owner) ? [[owner.label, owner]] : [])));
   const takes = takenFrom({ kind, group });
   const object = `the ${kind}${takes === undefined ? '' : ` with ${takes}`}`;

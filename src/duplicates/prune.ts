@@ -21,7 +21,8 @@ type Guard =
   | 'reconcile: disabled'
   | typeof HOOK
   | typeof KEEP
-  | typeof DEFINITION;
+  | typeof DEFINITION
+  | typeof BUILT_IN;
 
 /** An object that an Argo CD with prune deletes once the later revision is synced. */
 export interface Pruned {
@@ -61,12 +62,18 @@ const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 const HOOK = 'argocd.argoproj.io/hook';
 const KEEP = 'helm.sh/resource-policy';
 const DEFINITION = 'a cascade leaves definitions';
+const BUILT_IN = 'Kubernetes refuses to delete it';
+
+/** Kubernetes, admission plugin `NamespaceLifecycle`. */
+export function isBuiltIn({ kind, group, name }: Pick<Manifest, 'kind' | 'group' | 'name'>): boolean {
+  return kind === 'Namespace' && group === '' && ['default', 'kube-system', 'kube-public'].includes(name);
+}
 
 /** `content` is the object as it was before, where that is known. `isOwnerDeleted`: it goes because its owner does. */
 export function prunedOf(manifest: Manifest, content: unknown, because: string, isOwnerDeleted = false): Pruned {
   const value = content ?? manifest.deploys;
   const takes = takenWith(manifest, value);
-  const guard = guardOf(value, manifest.owner, isOwnerDeleted);
+  const guard = isBuiltIn(manifest) ? BUILT_IN : guardOf(value, manifest.owner, isOwnerDeleted);
   return { manifest, because, ...(takes !== undefined && { takes }), ...(guard && { guard }) };
 }
 

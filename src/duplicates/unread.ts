@@ -53,16 +53,24 @@ export function unreadIn(
     return [...fetchedBelow(paths, deployment, byFolder), ...(isPlain ? looseIn(folder, deployment, loose) : [])];
   });
   const here = readings.filter(({ folder }) => folder !== undefined);
+  const unbuilt = here.filter(({ deployment, folder = '' }) => deployment.isDirectory && parts.isKustomization(folder));
   const sourcesOf = (some: readonly Reading[]): Manifest[] =>
     [...new Set(some.map(({ deployment }) => deployment.repository))].flatMap((name) => sources.get(name) ?? []);
   return {
     unread: [
       ...found,
       ...pruning.flatMap(programsOf),
+      ...unbuilt.flatMap(({ folder = '', deployment }) =>
+        looseIn(
+          folder,
+          deployment,
+          files.map((file) => ({ file, to: '' })),
+        ),
+      ),
       ...placed.flatMap(searchedBy),
       ...sourcesOf(pruning).map(filtersOf),
     ],
-    notSeen: [...notSeenOf(found, loose, sourcesOf(here)), ...pluginsIn(here)],
+    notSeen: [...notSeenOf(found, loose, sourcesOf(here)), ...pluginsIn(here), ...unbuilt.map(unbuiltNotSeen)],
   };
 }
 
@@ -139,6 +147,11 @@ function searchedBy(set: Manifest): Unread[] {
 
 function programsOf({ deployment: { owner, programs } }: Reading): Unread[] {
   return programs ? [{ what: `the plugin or Jsonnet of ${owner.label}`, by: '', how: JSON.stringify(programs) }] : [];
+}
+
+function unbuiltNotSeen({ by, deployment, folder }: Reading): NotRead {
+  const reason = `${deployment.owner.label} has source.directory, so Argo CD reads ${folder} as plain files. drctl follows the kustomization there instead`;
+  return { file: by, line: 1, reason };
 }
 
 function pluginsIn(readings: readonly Reading[]): NotRead[] {

@@ -39,8 +39,8 @@ import {
   type Leaving,
 } from './dropped-objects.ts';
 import { remadeAmong } from './remade-objects.ts';
-import { NOTHING, valuesOf, type Scan } from './scan-manifests.ts';
-import { abandonedIn, stuckIn } from './stuck-owners.ts';
+import { valuesOf, type Scan } from './scan-manifests.ts';
+import { abandonedIn, brokenAmong, stuckIn } from './stuck-owners.ts';
 import { withOwners } from './taken-along.ts';
 import {
   armedAmong,
@@ -146,8 +146,7 @@ async function judgedChanges(
   const below = belowAmong(before.manifests);
   const unused = new Set(found.removed.filter((one) => !isPrunable(one) && isPutAway(one)));
   for (const one of unused) for (const next of below(one)) unused.add(next);
-  const unreadable = new Set(later.unreadable.flatMap(({ file, reason }) => (reason === NOTHING ? [] : file)));
-  const broken = new Set(found.removed.filter(({ file }) => unreadable.has(file)));
+  const broken = brokenAmong(found.removed, later);
   const isAbandoned = await abandonedIn(earlier, later);
   const removed = found.removed.filter((one) => isPrunable(one) && !unused.has(one) && !broken.has(one));
   const applications = redirected(found.kept, surroundings);

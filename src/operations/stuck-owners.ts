@@ -4,10 +4,11 @@ import { belowAmong } from '../duplicates/below.ts';
 import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
 import { homeFolder, homeOf } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
+import { KEY_TWICE } from '../duplicates/parse.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { guardOf, prunableAmong } from '../duplicates/prune.ts';
 import { isManaged } from '../duplicates/managed.ts';
-import type { Scan } from './scan-manifests.ts';
+import { NOTHING, type Scan } from './scan-manifests.ts';
 
 /**
  * Owners that read a folder of the same repository as before, which is not there or names what is not there. Argo CD reports "app path does not
@@ -38,6 +39,23 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
     for (const one of unread)
       if (one.owner?.label === label) for (const { owner } of deploymentsOf(one)) stuck.add(owner.label);
   return stuck;
+}
+
+/**
+ * Those whose file their owner cannot read any more. In a plain folder Argo CD takes the last of two equal keys, as after a lost `---`, and passes a
+ * file without a kind by (argo-cd, `splitYAMLOrJSON`). So it goes on, and prunes what it no longer finds.
+ */
+export function brokenAmong(gone: readonly Manifest[], { unreadable }: Scan): ReadonlySet<Manifest> {
+  const problems = Map.groupBy(
+    unreadable.filter(({ reason }) => reason !== NOTHING),
+    ({ file }) => file,
+  );
+  const isRefused = ({ file, owner }: Manifest): boolean =>
+    (problems.get(file) ?? []).some(
+      ({ reason }) =>
+        owner?.tool !== 'argocd' || owner.builds === true || (reason !== KEY_TWICE && !reason.endsWith('no kind')),
+    );
+  return new Set(gone.filter(isRefused));
 }
 
 /** An owner that nobody prunes stays in the cluster when its manifest goes. If its folder goes too, it finds nothing to sync. */

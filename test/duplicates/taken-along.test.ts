@@ -237,3 +237,20 @@ it('Helm does not render a template whose name begins with _', async () => {
   const renamed = { ...chart, 'db/templates/_c.yaml': claim('data') };
   expect(await changesOf({ ...chart, 'db/templates/c.yaml': claim('data') }, renamed)).toContain(LOST);
 });
+
+it.each([
+  [application, [LOST]],
+  [flux, []],
+])('a lost --- in a plain folder hides the first object from Argo CD, and stops Flux (%#)', async (owner, lost) => {
+  const documents = [claim('data'), manifest('v1', 'ConfigMap', 'x')];
+  const joined = (between: string): Files => ({
+    'own.yaml': owner('db', 'db'),
+    'db/all.yaml': documents.join(between),
+  });
+  expect(await changesOf(joined('---\n'), joined(''))).toEqual(lost);
+});
+
+it('the Namespace default takes nothing along', async () => {
+  const after = { 'own.yaml': flux('db', 'db'), 'db/c.yaml': claim('data', 'default') };
+  expect(await changesOf({ ...after, 'db/n.yaml': manifest('v1', 'Namespace', 'default') }, after)).not.toContain(LOST);
+});

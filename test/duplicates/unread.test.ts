@@ -43,6 +43,16 @@ describe('a change of what drctl does not read is not judged', () => {
     ['not its interval', fleet, { 'git.yaml': own('interval: 1m') }, []],
     ['a new .sourceignore', fleet, { '.sourceignore': 'shop/' }, ['.sourceignore']],
     ['a new .helmignore', { ...argo, 'c/Chart.yaml': 'name: c' }, { 'c/.helmignore': 'pvc.yaml' }, ['c/.helmignore']],
+    [
+      'a kustomization that takes over from source.directory',
+      {
+        ...argo,
+        'app.yaml': application('shop', 'shop\n    directory: {include: s*}'),
+        'shop/kustomization.yaml': 'resources: []',
+      },
+      { 'app.yaml': application('shop', 'shop') },
+      ['shop/settings.yaml'],
+    ],
     ['a namespace above a remote base', nested, { 'shop/kustomization.yaml': 'resources: [db]\nnamespace: b' }, [BASE]],
     ['a prefix beside it', nested, { 'shop/db/kustomization.yaml': remote('namePrefix: a-') }, [BASE]],
     ['its folder is left out', nested, { 'shop/kustomization.yaml': 'resources: [settings.yaml]' }, [BASE]],

@@ -146,7 +146,7 @@ function templatesText(gone: readonly string[]): string {
 }
 
 function stuckText(owners: readonly string[]): string {
-  return `${listed(owners)} cannot sync: a file or folder is not there, or not readable. Until it is mended, it updates and deletes nothing. What it has deployed goes on by itself.`;
+  return `${listed(owners)} cannot sync: its folder, or a file in it, is gone or not readable. Until it is mended, it updates and deletes nothing. What it has deployed goes on by itself.`;
 }
 
 function revisedText(readers: readonly string[]): string {
