@@ -5,8 +5,8 @@ metadata:
   title: Refuse the deletion of a namespace, its claims, StatefulSets and Applications
   owners: [platform-oncall]
 useWhen: >-
-  Nothing is wrong, and nobody shall delete the namespace by accident. To delete something on purpose, take its label away first: the
-  refusal says how. Run it again for claims that were made since.
+  Nothing is wrong, and nobody shall delete the namespace by accident. To delete something on purpose, set its label to false first: the
+  refusal says how. A deployment that would drop the label is refused too. Run it again for claims that were made since.
 objectives: { rto: 5m }
 testedOn: { kubernetes: ['1.36'] }
 parameters:

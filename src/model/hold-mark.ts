@@ -20,8 +20,11 @@ export const HOLD_NOTES = {
 /** On an Application that is to be switched on again: Argo CD was asked to compare it first. */
 export const UNFREEZING = 'drctl/unfreeze';
 
-/** A label: with the policy of `kube/guard`, Kubernetes refuses to delete what bears it. Only a person takes it away. */
+/** A label: with the policy of `kube/guard`, Kubernetes refuses to delete what bears it. Only a person changes it. */
 export const GUARDED = 'drctl/guarded';
+
+/** The end of the `kubectl label` command with which a person allows the deletion of one object. */
+export const UNGUARD = `${GUARDED}=false --overwrite`;
 
 /** For a holder of whom only the name is known: a drctl that wrote no marks yet. */
 export const EARLIER_HOLDER = `${PREFIX}earlier`;

@@ -288,28 +288,42 @@ describe.skipIf(noArgoCd !== undefined)(`the real Argo CD${because(noArgoCd)}`, 
     await soon('the claim to be gone', async () => !(await there()));
   });
 
-  test('what drctl guards it cannot prune, until somebody takes the label away', async () => {
+  test('what drctl guards it cannot prune, and it cannot drop the label, until somebody allows it', async () => {
     const spec = { accessModes: ['ReadWriteOnce'], storageClassName: '', resources: { requests: { storage: '1Gi' } } };
     const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'guarded' }, spec };
     const other = { ...settings('x'), metadata: { name: 'beside' } };
-    await repository.commit({ 'guarded/all.yaml': [claim, other] });
-    await applyObjects(stage.client, [application('guarded', 'guarded', 'shop')]);
+    const labelled = (labels?: object) => [{ ...claim, metadata: { name: 'labelled', labels } }];
+    await repository.commit({ 'guarded/all.yaml': [claim, other], 'labelled/all.yaml': labelled({ app: 'old' }) });
+    await applyObjects(
+      stage.client,
+      ['guarded', 'labelled'].map((name) => application(name, name, 'shop')),
+    );
+    await soon('the other to be synced', async () => (await found('labelled'))?.status?.sync?.status === 'Synced');
     const path = '/api/v1/namespaces/shop/persistentvolumeclaims/guarded';
     const there = async () => (await stage.client.request('GET', path)).status === 200;
     await soon('the claim to be there', there);
     assertCode(await stage.act('kube/guard', { namespace: 'shop' }), 0);
 
-    await repository.commit({ 'guarded/all.yaml': [other] });
-    await refresh('guarded');
-    const refused = async () => JSON.stringify((await found('guarded'))?.status).includes('drctl/guarded-');
-    await soon('the refusal to be in its status', refused);
+    // a manifest that loses its last label makes the sync drop all labels
+    await repository.commit({ 'guarded/all.yaml': [other], 'labelled/all.yaml': labelled() });
+    await Promise.all(['guarded', 'labelled'].map((name) => refresh(name)));
+    const says = (name: string, text: string) => async () => JSON.stringify((await found(name))?.status).includes(text);
+    await soon('the refusal to be in its status', says('guarded', 'it is guarded'));
+    await soon('the other sync to be refused', says('labelled', 'would drop the label'));
+    await stage.client.expect(
+      'PATCH',
+      `${API}/labelled`,
+      { metadata: { labels: { 'drctl/guarded': 'false' } } },
+      merge,
+    );
+    await stage.client.expect('DELETE', `${API}/labelled`);
     expect(await there()).toBe(true);
-    await stage.client.expect('PATCH', path, { metadata: { labels: { 'drctl/guarded': null } } }, merge);
+    await stage.client.expect('PATCH', path, { metadata: { labels: { 'drctl/guarded': 'false' } } }, merge);
     await refresh('guarded');
     await soon('the claim to be pruned', async () => !(await there()));
     // the outage of 2022 is to happen here too
     const ledger = '/apis/apps/v1/namespaces/shop/statefulsets/ledger';
-    await stage.client.expect('PATCH', ledger, { metadata: { labels: { 'drctl/guarded': null } } }, merge);
+    await stage.client.expect('PATCH', ledger, { metadata: { labels: { 'drctl/guarded': 'false' } } }, merge);
   });
 
   test('a sync that hangs in a hook is ended by the freeze', async () => {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf } from '../../inventory/fields.ts';
-import { GUARDED } from '../../model/hold-mark.ts';
+import { GUARDED, UNGUARD } from '../../model/hold-mark.ts';
 import { resourceOf } from '../../model/kube-kinds.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -10,14 +10,20 @@ export const GUARD_NAME = 'drctl-guard';
 const rule = (group: string, ...kinds: string[]) => ({
   apiGroups: [group],
   apiVersions: ['*'],
-  operations: ['DELETE'],
+  operations: ['DELETE', 'UPDATE'],
   resources: kinds.map(resourceOf),
   scope: '*',
 });
 
+/** CEL for the command that lets the object of a request go. */
+const ALLOW = `'kubectl label ' + request.resource.resource + (request.resource.group == '' ? '' : '.' + request.resource.group) + ' ' + oldObject.metadata.name + (request.namespace == '' || request.resource.resource == 'namespaces' ? '' : ' -n ' + request.namespace) + ' ${UNGUARD}'`;
+
 /**
  * Refuses to delete what has the label, whether a person, Argo CD or Flux asks. Objects in a namespace that is being deleted may go:
  * the deletion of the namespace was allowed (kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy).
+ *
+ * It also refuses to drop the label. `kubectl replace`, and an apply of a manifest that has lost its last label, drop it by accident.
+ * Nobody writes "false" by accident.
  */
 export const POLICY: readonly KubeObject[] = [
   {
@@ -38,8 +44,13 @@ export const POLICY: readonly KubeObject[] = [
       },
       validations: [
         {
-          expression: 'namespaceObject != null && has(namespaceObject.metadata.deletionTimestamp)',
-          messageExpression: `'it is guarded. If it is really to go: kubectl label ' + request.resource.resource + (request.resource.group == '' ? '' : '.' + request.resource.group) + ' ' + oldObject.metadata.name + (request.namespace == '' || request.resource.resource == 'namespaces' ? '' : ' -n ' + request.namespace) + ' ${GUARDED}-'`,
+          expression: `request.operation != 'DELETE' || namespaceObject != null && has(namespaceObject.metadata.deletionTimestamp)`,
+          messageExpression: `'it is guarded. If it is really to go: ' + ${ALLOW}`,
+          reason: 'Forbidden',
+        },
+        {
+          expression: `request.operation != 'UPDATE' || has(object.metadata.labels) && '${GUARDED}' in object.metadata.labels`,
+          messageExpression: `'this would drop the label that guards it. Put ${GUARDED}: "true" into its manifest. Or end its guard: ' + ${ALLOW}`,
           reason: 'Forbidden',
         },
       ],

@@ -5,7 +5,7 @@ import { isWorkClaim } from '../../inventory/work-claims.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
-import { GUARDED } from '../../model/hold-mark.ts';
+import { GUARDED, UNGUARD } from '../../model/hold-mark.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { createObject, patchObject } from '../../changes/index.ts';
 import { showLine } from '../next.ts';
@@ -25,7 +25,7 @@ interface Seen {
   /** Absent: the API server has no such policies. */
   readonly policy?: readonly (KubeObject | undefined)[];
   readonly marked: readonly KubeObject[];
-  /** Applications that an ApplicationSet writes: it would take the label away at once. */
+  /** Applications that an ApplicationSet writes: it would try again and again to drop the label. */
   readonly written: readonly KubeObject[];
   /** Applications for a namespace of this name, of which nothing tells that it is on this cluster. */
   readonly unplaced: readonly KubeObject[];
@@ -178,7 +178,7 @@ function plan(
     key: `${manifest.kind} ${manifest.metadata.name}`,
     changes: [createObject({ endpoint: situation.endpoint, manifest })],
     ready: 1,
-    because: 'refuses to delete what bears the label',
+    because: 'refuses to delete what has the label, and to drop the label',
   }));
   const items = [
     ...marked.flatMap((one) => keepClaimsOf(one, situation) ?? []),
@@ -196,7 +196,7 @@ function plan(
   }
   return {
     effect: 'satisfied',
-    because: `Kubernetes refuses to delete ${marked.length} objects of ${namespace}. To allow it for the namespace, with all that is in it: kubectl label namespace ${namespace} ${GUARDED}-`,
+    because: `Kubernetes refuses to delete ${marked.length} objects of ${namespace}. To allow it for the namespace, with all that is in it: kubectl label namespace ${namespace} ${UNGUARD}`,
     mind: [
       ...(written.length > 0 ? [notGuarded(written)] : []),
       ...(unplaced.length > 0 ? [notPlaced(unplaced)] : []),
@@ -217,7 +217,7 @@ function tooLate(namespace: string, leaving: readonly KubeObject[]): Planned {
 }
 
 /** Client-side apply removes all labels of an object when its manifest loses the last one, or says `labels: null`. */
-const IN_GIT = `If these objects are in Git, put the label ${GUARDED}: "true" there too: a sync can take it away, and the guard with it`;
+const IN_GIT = `If these objects are in Git, put the label ${GUARDED}: "true" there too: Kubernetes now refuses a sync that would drop it`;
 
 const REMOVAL = `To remove the guard, first keep the disks (drctl run keep-volumes), and mend what "drctl audit" calls postponed or orphan. Then: kubectl delete ${POLICY.toReversed()
   .map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
@@ -271,7 +271,7 @@ function markOf({ apiVersion, kind, metadata }: KubeObject, { endpoint }: Situat
     before: { metadata: { labels: { [GUARDED]: labels[GUARDED] ?? null } } },
     after: { metadata: { labels: { [GUARDED]: 'true' } } },
     risk: 'safe',
-    because: 'from now on Kubernetes refuses to delete it',
+    because: 'from now on Kubernetes refuses to delete it, and any write that drops this label',
   });
   return { key: `${kind} ${name}`, changes: [change], ready: 1, because: 'not guarded yet' };
 }

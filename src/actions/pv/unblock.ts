@@ -4,7 +4,7 @@ import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import { GUARDED } from '../../model/hold-mark.ts';
+import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
 import { showLine, snapshotsLine, snapshotsOf } from '../next.ts';
 
@@ -117,7 +117,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   'in-use': ({ claim }) => [showLine('pods', undefined, claim.namespace)],
   refused: ({ claim }) => [
     'do what it says, or ask who made the policy: kubectl get validatingadmissionpolicies,validatingwebhookconfigurations',
-    `if it is the guard of drctl: kubectl label pvc -n ${claim.namespace} ${claim.name} ${GUARDED}-`,
+    `if it is the guard of drctl: kubectl label pvc -n ${claim.namespace} ${claim.name} ${UNGUARD}`,
   ],
 };
 

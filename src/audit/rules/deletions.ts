@@ -82,7 +82,7 @@ function guardText(name: string, { view }: Seen): string {
     object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
   });
   return namespace && guardIn(view)(namespace)
-    ? ' The guard refuses this deletion while the namespace has its label.'
+    ? ' The guard refuses this deletion while the namespace has the label drctl/guarded=true.'
     : '';
 }
 
