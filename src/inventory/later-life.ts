@@ -1,7 +1,7 @@
 import type { CloudSnapshot } from '../ports/disks.ts';
 import type { Candidate, ExpectedClaim } from './candidate.ts';
 import { isOfOldVolume } from './copies.ts';
-import { isMadeAfter } from './lately.ts';
+import { isMadeAfter, RECENT } from './lately.ts';
 import { isRestored } from './new-volumes.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
@@ -50,8 +50,10 @@ function lastUse({ pv, cloud }: Candidate, snapshots: readonly CloudSnapshot[], 
   const before = snapshots.filter(
     ({ volumeId, startTime }) => volumeId === cloud?.id && !isMadeAfter(startTime, impactAt),
   );
+  // A job copies a disk whether it is used or not. Its snapshots only tell that this disk has outlived one whose snapshots ended days earlier.
   return Math.max(
-    ...[cloud?.createTime ?? '', ...before.map(({ startTime }) => startTime)].map((time) => Date.parse(time) || 0),
+    Date.parse(cloud?.createTime ?? '') || 0,
+    ...before.map(({ startTime }) => Date.parse(startTime) - RECENT),
   );
 }
 

@@ -142,7 +142,7 @@ async function claimsIn(
     from === undefined
       ? []
       : await missingFindings(
-          { ...place, strays, dumped: said.dumped, since: from, isSaid: since !== undefined },
+          { ...place, strays, disks: cloud, dumped: said.dumped, since: from, isSaid: since !== undefined },
           world.cloud,
         );
   const sources = await sourcesOf(cloud ?? [], world.cloud);

@@ -1,10 +1,11 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import type { DumpedClaim } from '../inventory/dumped-claims.ts';
 import { claimIn, type Stray } from '../inventory/strays.ts';
-import { taggedSnapshots } from '../inventory/disks.ts';
+import { isThere, taggedSnapshots } from '../inventory/disks.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { Finding } from '../model/proof.ts';
-import type { CloudReader } from '../ports/disks.ts';
+import type { CloudReader, CloudVolume } from '../ports/disks.ts';
 import { isReleasedSince, LATELY, RECENT } from '../inventory/lately.ts';
 import { isSince } from './ground.ts';
 
@@ -13,6 +14,8 @@ interface Place {
   readonly claims: readonly Pick<ClaimFacts, 'name'>[];
   /** All of the cluster. */
   readonly volumes: readonly PvFacts[];
+  /** Those of its volumes. Absent: no cloud was asked. */
+  readonly disks: readonly CloudVolume[] | undefined;
   /** Disks of the namespace that no claim has. */
   readonly strays: readonly Stray[];
   /** Claims that PersistentVolumes of the manifests name. */
@@ -30,6 +33,7 @@ export async function missingFindings(place: Place, cloud: CloudReader): Promise
     ...youngerThanSaid(place),
     ...withoutObject(place),
     ...onlyDumped(place),
+    ...onlyObject(place),
     ...(await onlyCopied(place, cloud)),
   ];
 }
@@ -82,6 +86,21 @@ function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumpe
     }));
 }
 
+/** Its PersistentVolume was in use until the disaster, and EC2 does not have the disk any more. */
+function onlyObject({ namespace, claims, volumes, disks, since, isSaid, now }: Place): Finding[] {
+  if (!disks) return [];
+  const there = new Set(claims.map(({ name }) => name));
+  const left = new Set(disks.filter(isThere).map(({ id }) => id));
+  return volumes.flatMap((pv): Finding[] => {
+    const { claim, handle, createdAt = '' } = pv;
+    const id = ec2VolumeIdOf(handle);
+    if (claim?.namespace !== namespace || there.has(claim.name) || id === undefined || left.has(id)) return [];
+    if (isSince(createdAt, { since }) || !isReleasedSince(pv, { now, ...(isSaid && { since }) })) return [];
+    const text = `Claim ${namespace}/${claim.name} is not there, and EC2 has no volume ${id}, on which its ${pv.name} is. Only a snapshot may have its data`;
+    return [{ state: 'bad', text, look: `aws ec2 describe-snapshots --filters Name=volume-id,Values=${id}` }];
+  });
+}
+
 /** The disk went with the disaster, and a snapshot of it is left. */
 async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: CloudReader): Promise<Finding[]> {
   const named = new Set([
@@ -89,9 +108,16 @@ async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: C
     ...volumes.flatMap(({ claim }) => (claim?.namespace === namespace ? [claim.name] : [])),
   ]);
   const all = await taggedSnapshots(namespace, cloud);
+  // where the job runs once a week, the snapshots of the other claims tell when it last did
+  const began = Date.parse(since);
+  const lastJob = all
+    .filter((one) => named.has(claimIn(one)?.name ?? ''))
+    .map(({ startTime }) => Date.parse(startTime))
+    .reduce((last, time) => (time <= began && time > last ? time : last), 0);
+  const from = (lastJob > began - LATELY - RECENT ? lastJob : began) - RECENT;
   const recent = all.filter((one) => {
     const claim = claimIn(one);
-    return claim !== undefined && !named.has(claim.name) && Date.parse(one.startTime) > Date.parse(since) - RECENT;
+    return claim !== undefined && !named.has(claim.name) && Date.parse(one.startTime) > from;
   });
   if (recent.length === 0) return [];
   const ids = [...new Set(recent.map(({ volumeId }) => volumeId))];

@@ -10,11 +10,11 @@ import { type Ground, type Indexed, isSince } from './ground.ts';
 /** By the name of a claim: the snapshots of its volumes. Nothing is read unless one of the disks is in doubt. `volumes` are all of the cluster. */
 export async function snapshotsBeside(
   disks: readonly CloudVolume[],
-  { namespace, volumes }: Pick<Ground, 'namespace' | 'volumes'>,
+  { namespace, volumes, now }: Pick<Ground, 'namespace' | 'volumes' | 'now'>,
   world: ReadWorld,
   { since, ...where }: Pick<DiskScope, 'endpoint' | 'cluster'> & { readonly since: string | undefined },
 ): Promise<Ground['snapshots']> {
-  if (since === undefined || !disks.some((disk) => isInDoubt(disk, { since }))) return new Map();
+  if (!disks.some((disk) => isInDoubt(disk, { now, ...(since !== undefined && { since }) }))) return new Map();
   const found = await snapshotsOfNamespace(namespace, volumes, world, where);
   // where nothing tells the name of this cluster, one that is named may be staging
   const own = found.filter(({ owner, snapshot }) => owner.is === 'target' || snapshot.clusters.length === 0);
@@ -25,10 +25,12 @@ export async function snapshotsBeside(
 }
 
 /** It was made from a snapshot since the disaster, or made empty in the days before. */
-function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 'since'>): boolean {
-  if (at.since === undefined) return false;
+function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 'since' | 'now'>): boolean {
   if (isSince(createTime, at)) return snapshotId !== undefined;
-  return snapshotId === undefined && Date.parse(createTime) > Date.parse(at.since) - LATELY;
+  return (
+    snapshotId === undefined &&
+    Date.parse(createTime) > (at.since === undefined ? at.now : Date.parse(at.since)) - LATELY
+  );
 }
 
 /** The claim is on a disk that looks right, and one of its snapshots from before the disaster may have better data. */
@@ -38,6 +40,8 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
   const [newest] = (at.snapshots.get(claim.name) ?? [])
     .filter(({ startTime, state, isCopied }) => state === 'completed' && !isCopied && !isSince(startTime, at))
     .filter(({ volumeId }) => volumeId !== disk.id)
+    // without a time, a later one may be of a new volume that was set aside
+    .filter(({ startTime }) => at.since !== undefined || Date.parse(startTime) <= Date.parse(disk.createTime))
     .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
   if (!newest) return undefined;
   const doubt = (why: string): Finding => ({
@@ -50,10 +54,10 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
     const isNewer = Date.parse(newest.startTime) > Date.parse(at.sources.get(disk.id)?.taken ?? '');
     return isNewer ? doubt(`made from ${disk.snapshotId}. Snapshot ${other} has newer data of this claim`) : undefined;
   }
-  // by the time that a person gave, nothing has happened to this claim: people give the time at which they noticed
-  return isSince(claim.createdAt ?? '', at)
-    ? undefined
-    : doubt(
-        `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, it began earlier than --incident-start says`,
-      );
+  // people give the time at which they noticed, or that of a second deletion
+  const then =
+    at.since === undefined ? 'say when it began with --incident-start' : 'it began earlier than --incident-start says';
+  return doubt(
+    `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, ${then}`,
+  );
 }

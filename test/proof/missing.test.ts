@@ -24,6 +24,36 @@ describe('data that no claim has', () => {
     expect(wrongIn(await look(taken('2026-10-20T02:00:00Z')))).toEqual([]);
   });
 
+  it('goes by the last job of the other claims, where snapshots are taken once a week', async () => {
+    const of = (name: string, volumeId: string, startTime: string) => ({
+      id: `snap-${name}`,
+      volumeId,
+      state: 'completed',
+      startTime,
+      tags: { ...SHOP, 'kubernetes.io/created-for/pvc/name': name },
+    });
+    const wrong = async (others: string) =>
+      wrongIn(
+        await look({
+          ...WELL,
+          snapshots: [of('exports', 'vol-gone', '2026-11-15T02:00:00Z'), of('data-db-0', 'vol-0', others)],
+        }),
+      );
+    expect(await wrong('2026-11-15T02:00:03Z')).toEqual([expect.stringContaining('Claim shop/exports is not there')]);
+    expect(await wrong('2026-11-20T02:00:00Z')).toEqual([]);
+  });
+
+  it('names a claim of which only the PersistentVolume is left, unless it was given up long before', async () => {
+    const wrong = async (phaseSince: string) => {
+      const left = pvObject({ name: 'pv-left', claim: 'shop/data-db-1', handle: 'vol-9', phaseSince });
+      return wrongIn(await look({ ...WELL, objects: [...(WELL.objects ?? []), left] }));
+    };
+    expect(await wrong(SINCE)).toEqual([
+      expect.stringContaining('shop/data-db-1 is not there, and EC2 has no volume vol-9'),
+    ]);
+    expect(await wrong(BEFORE)).toEqual([]);
+  });
+
   it('prefers an old volume that waits to the data of a snapshot, whoever took that', async () => {
     const made = disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1' });
     const own = pvObject({ name: 'pv-old', claim: 'shop/data-db-0', handle: 'vol-1', phaseSince: SINCE });

@@ -37,7 +37,7 @@ describe('a claim on a disk that was made from a snapshot since the disaster', (
 
 it.each([
   ['a day before, with its claim', '2026-11-19T10:00:00Z', '2026-11-19T10:00:00Z', 1],
-  ['a day before, and its claim was made again since', '2026-11-19T10:00:00Z', AFTER, 0],
+  ['a day before, and its claim was made again since', '2026-11-19T10:00:00Z', AFTER, 1],
   ['months before', BEFORE, BEFORE, 0],
 ])('a disk that was made empty %s, beside a snapshot of an earlier one', async (_, createTime, claimed, doubts) => {
   const objects = [{ ...claim, metadata: { ...claim.metadata, creationTimestamp: claimed } }, volume];
@@ -68,4 +68,14 @@ it.each([
   expect(wrongIn(await look({ objects, volumes, snapshots }))).toHaveLength(doubts);
   const [alone] = await look({ objects, volumes, snapshots: snapshots.slice(0, 1) });
   expect(alone?.lost?.includes('a backup, the oldest of 2026-03-01')).toBe(doubts === 1 || undefined);
+});
+
+it('doubts a disk that was made empty lately also where nobody said when the disaster began', async () => {
+  const volumes = [disk('vol-0', { createTime: new Date(Date.now() - 3_600_000).toISOString() })];
+  const objects = [{ ...claim, metadata: { ...claim.metadata, creationTimestamp: AFTER } }, volume];
+  const places = [{ endpoint: 'cluster' as const, namespace: 'shop' }];
+  const wrong = async (snapshots: Ec2Snapshot[]) =>
+    wrongIn(await prove({ places, manifests: [] }, stillWorld({ objects, volumes, snapshots })));
+  expect(await wrong([snapshot('snap-own', NIGHT)])).toEqual([expect.stringMatching(/snap-own .*say when it began/)]);
+  expect(await wrong([])).toEqual([]);
 });

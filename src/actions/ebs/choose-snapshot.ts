@@ -18,6 +18,8 @@ export interface Choice {
   readonly pending?: CloudSnapshot;
   /** The one volume that is left, where those were taken of another one. */
   readonly disk?: CloudVolume;
+  /** Somebody else has made that volume since the disaster, from another snapshot. */
+  readonly isCopy?: true;
 }
 
 /**
@@ -105,7 +107,7 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
   const disk = first?.disk;
   const strange = only && others.length === 0 && !disk ? only.clusters : [];
   const why = disk
-    ? `volume ${disk.id} is left of ${of}, but ${only?.id ?? ''} was taken of another one${only ? ` at ${only.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`
+    ? leftText(disk, of, only, first.isCopy)
     : strange.length > 0
       ? `the only snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
       : others.length > 0
@@ -127,6 +129,17 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
       ),
     ],
   };
+}
+
+function leftText(
+  { id, snapshotId }: CloudVolume,
+  of: string,
+  rival: CloudSnapshot | undefined,
+  isCopy = false,
+): string {
+  return isCopy
+    ? `volume ${id} has the tags of ${of}. Somebody made it from ${snapshotId ?? ''} after the incident start, perhaps for another cluster. ${rival?.id ?? ''} is a snapshot of this claim too`
+    : `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;
 }
 
 /** A snapshot has the data of the moment at which it began, and can take hours to complete (EC2 docs, "Create Amazon EBS snapshots"). */

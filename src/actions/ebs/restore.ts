@@ -28,6 +28,7 @@ import {
   snapshotTable,
 } from './choose-snapshot.ts';
 import { diskReads } from './disks.ts';
+import { isOwnCopy } from './own-copies.ts';
 import { STEP_TAG } from './snapshot.ts';
 import { zoneFor } from './zones.ts';
 
@@ -135,7 +136,11 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const { found, unclear, lost } = lookThrough(seen, situation);
   const count = found.length + unclear.length;
   if (count === 0)
-    return { effect: 'satisfied', because: `no claim of ${namespace} has lost its volume and has a snapshot`, ...lost };
+    return {
+      effect: 'satisfied',
+      because: `each claim of ${namespace} has a disk or a PersistentVolume, or has no snapshot`,
+      ...lost,
+    };
   if (situation.impactAt === undefined)
     return {
       effect: 'blocked',
@@ -214,10 +219,12 @@ function lookThrough(
     ...choices.filter(({ several, pending }) => several ?? pending),
     ...matches.flatMap((match) => doubtOf(match, seen, situation) ?? []),
   ];
-  const made = matches.flatMap(({ candidates }) =>
-    candidates.flatMap(({ cloud }) =>
-      cloud?.tags[STEP_TAG] !== undefined && isRestored(cloud, situation) ? (cloud.snapshotId ?? []) : [],
-    ),
+  const made = matches.flatMap(({ candidates, claim: { chosen } }) =>
+    candidates
+      .filter((one) => chosen === undefined || isNamed(one, chosen))
+      .flatMap(({ cloud }) =>
+        cloud && isOwnCopy(cloud, situation) && isRestored(cloud, situation) ? (cloud.snapshotId ?? []) : [],
+      ),
   );
   const used = [...seen.snapshots, ...seen.moved]
     .map(({ snapshot }) => snapshot)
@@ -239,6 +246,11 @@ function doubtOf(
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
+  if (!disk.pv && isRestored(disk.cloud, situation) && !isOwnCopy(disk.cloud, situation)) {
+    const { only, several = only ? [only] : [] } = choiceFor(claim, snapshots, situation);
+    const others = several.filter(({ id }) => id !== disk.cloud?.snapshotId);
+    return others.length === 0 ? undefined : { claim, several: others, disk: disk.cloud, isCopy: true };
+  }
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
   const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);
   const strangers = moved

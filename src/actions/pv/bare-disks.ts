@@ -4,9 +4,10 @@ import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import type { Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { STEP_TAG } from '../ebs/snapshot.ts';
+import { isOwnCopy } from '../ebs/own-copies.ts';
 
 /** One that a claim could have, if it had a PersistentVolume. */
 export interface Bare {
@@ -31,7 +32,6 @@ export function dumpedIn(objects: readonly KubeObject[], pvs: readonly PvFacts[]
 interface Sources {
   readonly dumped: readonly KubeObject[];
   readonly survey: Survey;
-  readonly impactAt?: string | undefined;
 }
 
 /**
@@ -40,8 +40,10 @@ interface Sources {
  */
 export function barestOf(
   { claim, candidates, setAside }: Match,
-  { dumped, survey: { cloud, volumes, strayed = [] }, impactAt }: Sources,
+  { dumped, survey: { cloud, volumes, strayed = [] } }: Sources,
+  situation: Situation,
 ): { readonly only?: Bare; readonly several?: readonly string[] } {
+  const { impactAt } = situation;
   const left = candidates.filter((one) => !setAside.includes(one));
   const disks = left.flatMap(({ pv, under, cloud: disk }) => (pv || under || !disk ? [] : [disk]));
   const dumps = dumped.flatMap((dump): Bare[] => {
@@ -72,7 +74,7 @@ export function barestOf(
   const [only] = all;
   if (all.length > 1) return dumps.length > 0 ? { several: all.map(nameOfBare) } : {};
   // a copy has the tags of what it was made from: unless ebs/restore made it, a person says whether it is right
-  const isCopy = only?.disk?.snapshotId !== undefined && only.disk.tags[STEP_TAG] === undefined && !only.dump;
+  const isCopy = only?.disk?.snapshotId !== undefined && !isOwnCopy(only.disk, situation) && !only.dump;
   return only && !isCopy ? { only } : {};
 }
 

@@ -120,7 +120,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const taken = new Set(seen.taken);
   const options = matchVolumes(seen.survey, seen.expected, when).map((match) => ({
     match,
-    ...barestOf(match, { ...seen, impactAt: situation.impactAt }),
+    ...barestOf(match, seen, situation),
   }));
   const unclear = options.find(({ several }) => several);
   if (unclear?.several) return askWhich(unclear.match, unclear.several);

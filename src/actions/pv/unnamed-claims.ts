@@ -2,6 +2,7 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isReleasedSince } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -55,9 +56,13 @@ export function unnamedText(
 ): string | undefined {
   if (impactAt === undefined) return undefined;
   const known = new Set([...all, ...survey.claims].map(({ name }) => name));
+  const disks = survey.cloud && new Set(survey.cloud.volumes.map(({ id }) => id));
   const left = survey.volumes.flatMap((pv) => {
     const { name, claim, phase } = pv;
-    const waits = phase === 'Released' && isReleasedSince(pv, { since: impactAt, now: Date.parse(impactAt) });
+    const id = ec2VolumeIdOf(pv.handle);
+    const isGone = id !== undefined && disks?.has(id) === false;
+    const waits =
+      !isGone && phase === 'Released' && isReleasedSince(pv, { since: impactAt, now: Date.parse(impactAt) });
     return waits && claim?.namespace === namespace && !known.has(claim.name)
       ? [{ name, claim: `${namespace}/${claim.name}` }]
       : [];

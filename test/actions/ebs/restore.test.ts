@@ -125,6 +125,36 @@ describe('ebs/restore', () => {
       expect((await planWith({ volumes, objects: [nodeObject(), pvObject(idle)] })).effect).toBe('blocked');
   });
 
+  it.each([
+    ['a moment after', '2026-11-20T03:00:03Z', 'blocked'],
+    ['a moment before', '2026-11-20T02:59:57Z', 'blocked'],
+    ['for weeks after', '2026-11-20T03:00:00Z', 'satisfied', '2026-10-01T03:00:00Z'],
+  ])('a disk that the job copied %s one that is gone', async (_, own, effect, other = '2026-11-20T03:00:00Z') => {
+    const tagged = ec2VolumeFor('vol-0', 'data-kafka-0', { createTime: '2026-01-01T00:00:00Z' });
+    const volumes = [{ ...tagged, tags: { ...tagged.tags, KubernetesCluster: 'prod' } }];
+    const snapshots = [
+      snapshot('snap-a', 'data-kafka-0', own, { volumeId: 'vol-0' }),
+      snapshot('snap-b', 'data-kafka-0', other),
+    ];
+    const situation = { ...IMPACT, cluster: { eksArn: 'arn:aws:eks:eu-west-1:1:cluster/prod' } };
+    expect((await planWith({ volumes, snapshots }, situation)).effect).toBe(effect);
+  });
+
+  it('asks about a disk that somebody has restored from another snapshot, perhaps for another cluster', async () => {
+    const made = (snapshotId: string, tags: object) => {
+      const disk = ec2VolumeFor('vol-made', 'data-kafka-0', { snapshotId, createTime: '2026-11-20T12:00:00Z' });
+      return { volumes: [{ ...disk, tags: { ...disk.tags, ...tags } }] };
+    };
+    for (const tags of [{ 'drctl/step': 'prod-us/step' }, {}]) {
+      expect(blockedBecause(await planWith(made('snap-theirs', tags)))).toContain('perhaps for another cluster');
+      expect((await planWith(made('snap-new', tags))).effect).toBe('satisfied');
+    }
+    const chosen = { ...IMPACT, choices: { 'shop/data-kafka-0': 'snap-new' } };
+    expect(changesIn(await planWith(made('snap-theirs', {}), chosen))).toMatchObject([
+      { body: { snapshotId: 'snap-new' } },
+    ]);
+  });
+
   it('replaces an empty volume that was made since the disaster', async () => {
     const empty = ec2VolumeFor('vol-empty', 'data-kafka-0', { createTime: '2026-11-20T11:30:00Z' });
     expect(changesIn(await planWith({ volumes: [empty] }))).toHaveLength(1);
