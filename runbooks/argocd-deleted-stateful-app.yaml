@@ -278,7 +278,7 @@ phases:
         with:
           instruction: >-
             Read one known record of ZooKeeper, one of etcd and one of Kafka, and compare them with what you know from before the
-            outage. If one is wrong or missing, answer no: users stay out
+            outage. If one is wrong or missing, answer no: users stay out. Then look at the disks with drctl volumes
           evidence: ['What you read, and when it was written']
           help: |-
             drctl has seen that the members agree. Only you can tell that they hold your data.

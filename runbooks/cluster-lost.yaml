@@ -124,7 +124,7 @@ phases:
         with:
           instruction: >-
             Read one known record of each StatefulSet in ${{ params.namespaces.join(", ") }}, and compare it with what you know from
-            before the outage. If one is wrong or missing, answer no: nothing else starts
+            before the outage. If one is wrong or missing, answer no: nothing else starts. Then look at the disks with drctl volumes
           evidence: ['What you read, and when it was written']
           help: |-
             drctl has seen that the pods are ready. Only you can tell that they hold your data.

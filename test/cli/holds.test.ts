@@ -73,6 +73,8 @@ it('names a few of many of one kind, and counts the others', () => {
 it('does not promise that resuming a run starts its holds at once', () => {
   const hold = { object: 'Deployment shop/web', by: 'prod/stop', run: 'r-1', own: true, command: 'drctl resume ab12' };
   const text = holdsText({ target: 'prod', holds: [hold], unseen: [] });
-  expect(text).toContain('Their run starts them again once it is through. To go on with it:\ndrctl resume ab12\n');
+  expect(text).toContain(
+    'A run is not through yet, and starts what it has stopped. To go on with it:\ndrctl resume ab12\n',
+  );
   expect(text).not.toContain('To start them again:');
 });

@@ -198,7 +198,7 @@ describe('what was approved', () => {
       },
     });
     expect(result).toMatchObject({ exit: 'declined', waitingFor: ['a'] });
-    expect(bench.host.asked[1]?.text).toContain('1 change new or different');
+    expect(bench.host.asked[1]?.text).toContain('New or different: 1 of its');
     expect(bench.world.audit).toEqual([]);
   });
 

@@ -22,14 +22,18 @@ export function holdsText({ target, holds, unseen }: StandingHolds, width = 80):
   const lines = [
     ...(holds.length === 0 ? [] : wrapped(head, width)),
     ...[...byRun].flatMap(([run, held]) => [`  run ${run}${sinceOf(held)}`, ...rowsOf(held, width)]),
-    // a run that is not over starts them at its end, after everything else that it has to do
-    ...withHead('Their run starts them again once it is through. To go on with it:', commands.filter(isResume), width),
     ...withHead(
       'Only once the recovery is over, or given up. To start them again:',
       // Argo CD and Flux are not started while a workload is still stopped
       commands
         .filter((one) => !isResume(one))
         .toSorted((a, b) => Number(a.startsWith('drctl')) - Number(b.startsWith('drctl'))),
+      width,
+    ),
+    // A run that is not over starts them at its end. That stands last: on a small screen only the end is seen.
+    ...withHead(
+      'A run is not through yet, and starts what it has stopped. To go on with it:',
+      commands.filter(isResume),
       width,
     ),
     ...unseenLines(target, unseen, width),

@@ -24,6 +24,10 @@ export function stepToUndo(
   const commands = steps
     .filter((step) => isReversible(doneChanges(step), kinds))
     .map(({ id }) => `${titleOfStep(state, id)}: ${drctlCommand('undo', shortRun(run), id)}`);
+  if (name === undefined && commands.length === 0)
+    throw new DrctlError('WhichStep', 'user', 'this run has done nothing that drctl can undo', {
+      nextSteps: [`see what it has done: ${drctlCommand('report', shortRun(run))}`],
+    });
   const what = name === undefined ? 'name the step to undo' : `the run has begun no step "${name}"`;
   const which =
     commands.length === 0 ? 'It has done nothing that drctl can undo' : 'These have changes with a way back';

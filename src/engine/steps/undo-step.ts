@@ -218,7 +218,9 @@ function stillNeededText(step: string, { runbook, recorder, planning }: RunConte
   const end = steps.find(({ id }) => id === own?.until);
   if (!own || !end || recorder.state.steps[end.id] !== undefined) return '';
   const { establishes = '' } = actionOf(planning.catalogue, own.uses);
-  const then = DEPLOYERS.has(establishes) ? ' What syncs again can start all that the run has stopped.' : '';
+  const then = DEPLOYERS.has(establishes)
+    ? ' A sync starts again what the run has stopped, also where claims are still on NEW volumes.'
+    : '';
   return ` The run relies on this step until it gets to "${end.title}".${then}`;
 }
 
