@@ -13,7 +13,7 @@ parameters:
   namespace: { type: string, description: The namespace to guard }
 phases:
   - id: guard
-    title: Guard the namespace
+    title: Add a policy to the cluster, and label what it guards, also the namespace of Argo CD if that deploys here
     steps:
       - id: guard
         title: Refuse the deletion of the namespace, its claims, StatefulSets and Applications

@@ -101,6 +101,9 @@ function flagsMeantBy(error: object): string {
   const { flags, parse } = error as { flags?: unknown; parse?: { input?: { flags?: object } } };
   const known = Object.keys(parse?.input?.flags ?? {}).map((name) => `--${name}`);
   const near = (Array.isArray(flags) ? flags : []).flatMap((flag) => nearestWord(String(flag), known) ?? []);
+  const [first] = Array.isArray(flags) ? flags : [];
+  if (near.length === 0 && typeof first === 'string' && first.startsWith('--') && known.includes('--param'))
+    return `; a parameter of the runbook is given as --param ${first.slice(2).replace(/=.*/s, '')}=VALUE`;
   return near.length === 0 ? '' : `; did you mean ${near.join(' ')}?`;
 }
 

@@ -155,7 +155,7 @@ function targetsOf(config: string | undefined, state: string): Toolbox['targets'
 
 function noSandbox(): DrctlError {
   return new DrctlError('NoSandbox', 'user', 'no sandbox is running here, and no other target is configured', {
-    nextSteps: ['drctl sandbox start', 'drctl target add --help'],
+    nextSteps: ['drctl target add --help', 'drctl sandbox start'],
   });
 }
 

@@ -106,6 +106,11 @@ test('a mistyped command or target names the nearest one', async () => {
   expect(error).toMatchObject({ code: 'UnknownTarget', message: expect.stringContaining('"staging"') as string });
 });
 
+test('a parameter that is typed as a flag is told how to give it', async () => {
+  const error = await errorOf(['run', 'guard', '--namespace', 'shop'], 2);
+  expect(error).toMatchObject({ message: expect.stringContaining('--param namespace=VALUE') as string });
+});
+
 test('without a sandbox and without targets it says how to get one', async () => {
   const error = await errorOf(['plan', 'namespace-deleted'], 2);
   expect(error).toMatchObject({

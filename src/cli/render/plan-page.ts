@@ -30,7 +30,7 @@ export function planPage(plan: Plan, look: PageLook): string[] {
   const above = [
     ...headline(`${state}  ${plan.runbook.title ?? plan.runbook.name}`, labelOfTarget(plan.target), look),
     ...wrapped(placeText(plan.target.identity), width),
-    ...wrapped(`Nothing was changed. ${startText(plan, look.now)}`, width),
+    ...wrapped(`Nothing was changed. ${startText(plan, look.now)}`.trim(), width),
   ];
   const room = (look.rows ?? Infinity) - above.length;
   const lines = fittingLines(plan, look, room);
@@ -69,7 +69,9 @@ export function planSections(plan: Plan): (readonly [label: string, texts: reado
   ];
 }
 
-function startText({ impactAt }: Plan, now: number): string {
+function startText(plan: Plan, now: number): string {
+  const { impactAt } = plan;
+  if (impactAt === undefined && !stepsOf(plan).some(({ recovers }) => recovers)) return '';
   return impactAt === undefined
     ? 'No incident start was given. A recovery needs --incident-start, to tell OLD volumes from NEW ones.'
     : `Incident start ${minuteText(impactAt, now)}, ${formatDuration(Math.max(0, now - Date.parse(impactAt)))} ago.`;
