@@ -125,8 +125,13 @@ function answerLines(question: Question, { width, now, noMeans }: QuestionLook):
   ];
 }
 
+/** Characters, about eight lines. Nobody finds the dangers in a longer block. */
+const BLOCK = 550;
+
 function doesTexts(card: Card | undefined): string[] {
-  return card?.does && card.does.length > 0 ? [card.does.map(sentence).join(' ')] : [];
+  const all = (card?.does ?? []).map(sentence);
+  const block = all.join(' ');
+  return all.length === 0 || block.length > BLOCK ? all : [block];
 }
 
 /** Titles that are named; the plan has them all. */

@@ -63,7 +63,9 @@ function hasStem(claim: string, stem: string | undefined): boolean {
 function remedyOf(maker: Thing, volume: Thing): string {
   if (isKind(maker, '', 'Namespace')) return ', as Argo CD deploys into it by itself: protect-data first';
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
-  return isUnnamed ? ': add a manifest of that claim, for pv/rebuild and pv/rebind' : ': pv/rebind first';
+  return isUnnamed
+    ? ': add a manifest of that claim, for pv/rebuild and pv/rebind'
+    : ': put the claim back on that volume first (pv/rebind)';
 }
 
 /** A claim that goes with something else, whose disk is kept. Who deletes the claim itself knows that it is gone. */
