@@ -67,7 +67,7 @@ function whyBlind(claim: Thing, { hidden, backups, view }: Seen): string | undef
 }
 
 function doubtOf(
-  { name, object, named, empty, url, phase }: DatedBackup,
+  { name, object, named, empty, url, phase, miscount }: DatedBackup,
   claim: Thing,
   { snapshots, view }: Seen,
 ): string | undefined {
@@ -80,6 +80,8 @@ function doubtOf(
   // the count also has snapshots of claims that were deleted since
   if (phase === 'PartiallyFailed' && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has failed in part, and does not say which disks it has: see velero backup describe --details.`;
+  if (miscount !== undefined && !named.has(key) && !snapshots.has(key))
+    return `Backup ${name} ${miscount}. It does not say which disks it has: see velero backup describe --details.`;
   const isSnapshot = !named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true;
   const driver = isSnapshot ? textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver') : undefined;
   return doubtOfDriver(driver) ?? doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);

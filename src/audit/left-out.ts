@@ -1,6 +1,6 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
-import { fieldOf, listAt, textsAt } from '../inventory/fields.ts';
+import { fieldOf, listAt, textAt, textsAt } from '../inventory/fields.ts';
 import { resourceOf } from '../model/kube-kinds.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { volumeOf } from './disks.ts';
@@ -20,7 +20,25 @@ const SHORT = new Map([
  */
 export function isLeftOut(backup: KubeObject, claim: Thing, view: ClusterView): boolean {
   const objects = [claim, volumeOf(claim, view)].filter((one) => one !== undefined);
-  return leavesOut(backup, objects, ['PersistentVolumeClaim', 'PersistentVolume'].flatMap(namesOf), view);
+  return leavesOut(backup, objects, ['PersistentVolumeClaim', 'PersistentVolume'].flatMap(namesOf), view, () =>
+    KIND_FILTERS.some((filter) => leavesOutKind(backup, filter, namesOf('Pod'))) ? [] : podLabelsOf(claim, view),
+  );
+}
+
+type Labels = Readonly<Record<string, string>>;
+
+/** Of the pods that mount the claim, by the templates of their workloads. */
+function podLabelsOf({ object: { metadata } }: Thing, view: ClusterView): Labels[] {
+  return ['Deployment', 'StatefulSet', 'DaemonSet']
+    .flatMap((kind) => view.ofKind('apps', kind))
+    .filter(
+      ({ object }) => object.metadata.namespace === metadata.namespace && fieldOf(object, 'spec', 'replicas') !== 0,
+    )
+    .map(({ object }) => fieldOf(object, 'spec', 'template'))
+    .filter((pod) =>
+      listAt(pod, 'spec', 'volumes').some((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === metadata.name),
+    )
+    .map((pod) => (fieldOf(pod, 'metadata', 'labels') ?? {}) as Labels);
 }
 
 /** The same of a workload, which nothing takes along. */
@@ -28,12 +46,13 @@ export function isWorkloadLeftOut(backup: KubeObject, workload: Thing, view: Clu
   return leavesOut(backup, [workload], namesOf(workload.object.kind), view);
 }
 
-/** `objects`: one of them with the right labels is enough. `names`: as the settings may call their kind. */
+/** `objects`: one of them with the right labels is enough, or one of `pods`. `names`: as the settings may call their kind. */
 function leavesOut(
   backup: KubeObject,
   objects: readonly Thing[],
   names: readonly string[],
   view: ClusterView,
+  pods: () => readonly Labels[] = () => [],
 ): boolean {
   const places = view
     .ofKind('', 'Namespace')
@@ -42,8 +61,12 @@ function leavesOut(
   if (KIND_FILTERS.some((filter) => leavesOutKind(backup, filter, names))) return true;
   const only = fieldOf(backup, 'spec', 'labelSelector');
   const selectors = [...(only === undefined ? [] : [only]), ...listAt(backup, 'spec', 'orLabelSelectors')];
-  const isNamed = objects.some(({ object }) => selectors.some((one) => selects(one, object.metadata.labels ?? {})));
-  return selectors.length > 0 && !isNamed;
+  const isSelected = (labels: Labels = {}): boolean => selectors.some((one) => selects(one, labels));
+  return (
+    selectors.length > 0 &&
+    !objects.some(({ object }) => isSelected(object.metadata.labels)) &&
+    !pods().some(isSelected)
+  );
 }
 
 /** Velero has the filters by kind in an older and a newer form. */

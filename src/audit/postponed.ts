@@ -1,4 +1,4 @@
-import { GUARD_NAME } from '../actions/kube/guard-policy.ts';
+import { DROPS_LABEL, GUARD_NAME } from '../actions/kube/guard-policy.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { dataOf } from '../consequences/data.ts';
 import { CONSEQUENCE_RULES, whatIf } from '../consequences/index.ts';
@@ -94,10 +94,14 @@ function failedPrunesIn(view: ClusterView): Wanted[] {
     });
 }
 
-/** With `force` Flux deletes what it cannot change, whatever its marks say. Every other refusal of the guard that it names counts too. */
+/** With `force` Flux deletes what it cannot change, whatever its marks say. Every other deletion that the guard has refused it counts too. */
 function failedReplacementsIn(view: ClusterView): Wanted[] {
-  const isRefusal = (condition: unknown): boolean =>
-    textAt(condition, 'reason') !== 'PruneFailed' && textAt(condition, 'message')?.includes(GUARD_NAME) === true;
+  const isRefusal = (condition: unknown): boolean => {
+    const message = textAt(condition, 'message') ?? '';
+    const refusals = message.split(`denied request`).length - 1;
+    const isOnlyLabels = refusals > 0 && message.split(DROPS_LABEL).length - 1 === refusals;
+    return textAt(condition, 'reason') !== 'PruneFailed' && message.includes(GUARD_NAME) && !isOnlyLabels;
+  };
   return view.ofKind(KUSTOMIZE, 'Kustomization').flatMap((deployer) =>
     namedBy(deployer, isRefusal, view).map((thing) => ({
       thing,

@@ -2,8 +2,9 @@ import { backupFactsOf, concerns, type BackupFacts } from '../actions/velero/sur
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
+import { counted } from '../model/counted.ts';
 import type { KubeObject } from '../ports/read-world.ts';
-import { canBeCopied, claimKey, disksIn, hasSnapshotsOnItsDisk, keyOfClaim, madeAt } from './disks.ts';
+import { canBeCopied, claimKey, disksIn, hasSnapshotsOnItsDisk, keyOfClaim, madeAt, volumeOf } from './disks.ts';
 import { isLeftOut } from './left-out.ts';
 import { homeOf } from './served.ts';
 
@@ -31,6 +32,8 @@ export interface DatedBackup extends BackupFacts {
   readonly unnamed: number;
   /** Disks of which these can be. */
   readonly countable: number;
+  /** Why their number may be right although it has skipped a disk. */
+  readonly miscount?: string;
   /** Volumes of which it tried to make a copy, and has none. */
   readonly failed: number;
   readonly object: KubeObject;
@@ -50,6 +53,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
     .filter((one) => !isOfAnotherClaim(one, claims));
   const parts = Map.groupBy(begun, ({ object }) => object.metadata.labels?.['velero.io/backup-name']);
   const disks = disksIn(view).filter((claim) => canBeCopied(claim, view));
+  const drivers = new Set(disks.map((claim) => textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver')));
   return view
     .ofKind('velero.io', 'Backup')
     .flatMap((one): DatedBackup[] => {
@@ -75,6 +79,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
           broken: new Set(failing.flatMap((part) => claimIn(part) ?? [])),
           empty: new Set(own.filter(foundNothing).flatMap((part) => claimIn(part) ?? [])),
           countable,
+          ...miscountOf(one, copies.unnamed > countable && drivers.size > 1),
           failed: failedIn(one),
           object: one.object,
         },
@@ -136,6 +141,16 @@ function isOfAnotherClaim(part: Thing, claims: ReadonlyMap<string, Thing>): bool
     claim.uid !== uid &&
     claim.labels?.['velero.io/restore-name'] === undefined
   );
+}
+
+/**
+ * The number also has snapshots of claims that were deleted since, and with `includeClusterResources` of every volume of the cluster. Velero 1.18
+ * warns of a disk that it skips, and ends as Completed. `isMixed`: there are more snapshots than disks, and a plugin may know only one of the drivers.
+ */
+function miscountOf({ object }: Thing, isMixed: boolean): Pick<DatedBackup, 'miscount'> {
+  const warnings = numberAt(object, 'status', 'warnings') ?? 0;
+  if (warnings > 0) return { miscount: `has ${counted(warnings, 'warning')}, and Velero warns when it skips a disk` };
+  return isMixed ? { miscount: 'has snapshots of other volumes too, and Velero may skip the disks of one driver' } : {};
 }
 
 function failedIn({ object }: Thing): number {

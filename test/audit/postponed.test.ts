@@ -145,6 +145,21 @@ describe('what goes on the day on which the guard is removed', () => {
     ]);
   });
 
+  it('a write that would drop the label is no deletion', async () => {
+    const message = `PersistentVolumeClaim/shop/data apply failed: ValidatingAdmissionPolicy 'drctl-guard' denied request: this would drop the label that guards it`;
+    const status = { conditions: [{ type: 'Ready', status: 'False', reason: 'ReconciliationFailed', message }] };
+    const deployer = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux/shop', { status });
+    expect(await postponedIn(deployer, ...claimed('data', 'Delete', { labels: GUARD }))).toEqual([]);
+  });
+
+  it('a sync of its own source is one of what was compared', async () => {
+    const own = application('shop', DATA);
+    const syncing = (source: unknown) => ({ ...own, operation: { sync: { source } } }) as typeof own;
+    const claim = claimed('data', 'Delete', { labels: GUARD });
+    expect(await postponedIn(syncing((own['spec'] as { source: unknown }).source), ...claim)).toEqual([]);
+    expect(await postponedIn(syncing({ path: 'another' }), ...claim)).toHaveLength(1);
+  });
+
   it('what a guarded Application takes along, whose own deletion is refused', async () => {
     const named = { group: 'argoproj.io', version: 'v1alpha1', kind: 'Application', namespace: 'argocd', name: 'shop' };
     const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/all');

@@ -7,6 +7,9 @@ import type { KubeObject } from '../../ports/read-world.ts';
 export const ADMISSION = 'admissionregistration.k8s.io/v1';
 export const GUARD_NAME = 'drctl-guard';
 
+/** How the refusal of a write begins. Nobody has tried to delete anything then. */
+export const DROPS_LABEL = 'this would drop the label that guards it';
+
 const rule = (group: string, ...kinds: string[]) => ({
   apiGroups: [group],
   apiVersions: ['*'],
@@ -50,7 +53,7 @@ export const POLICY: readonly KubeObject[] = [
         },
         {
           expression: `request.operation != 'UPDATE' || has(object.metadata.labels) && '${GUARDED}' in object.metadata.labels`,
-          messageExpression: `'this would drop the label that guards it. Put ${GUARDED}: "true" into its manifest. Or end its guard: ' + ${ALLOW}`,
+          messageExpression: `'${DROPS_LABEL}. Put ${GUARDED}: "true" into its manifest. Or end its guard: ' + ${ALLOW}`,
           reason: 'Forbidden',
         },
       ],

@@ -16,7 +16,10 @@ export function isCompared({ object }: Thing): boolean {
   const revision = textAt(asked, 'revision');
   const isOwn =
     revision === undefined || revision === 'HEAD' || revision === textAt(object, 'status', 'sync', 'revision');
-  if (!isOwn || fieldOf(asked, 'source') !== undefined || fieldOf(asked, 'sources') !== undefined) return false;
+  // an automated sync names the source of the Application itself
+  const source = fieldOf(asked, 'source');
+  const isOther = source !== undefined && !same(source, fieldOf(object, 'spec', 'source'));
+  if (!isOwn || isOther || fieldOf(asked, 'sources') !== undefined) return false;
   const status = textAt(object, 'status', 'sync', 'status');
   if (status !== 'Synced' && status !== 'OutOfSync') return false;
   const failed = listAt(object, 'status', 'conditions').some((one) => textAt(one, 'type')?.endsWith('Error') === true);
