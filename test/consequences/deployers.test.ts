@@ -157,6 +157,19 @@ test('a sync to another revision may make a set smaller, although Argo CD calls 
   expect(synced('older')).toEqual(['PersistentVolumeClaim shop/data-db-0: unknown, maybe']);
 });
 
+test.each([
+  [listed('StatefulSet', 'db', { group: 'apps' }), 1],
+  [listed('Cluster', 'db', { group: 'postgresql.cnpg.io' }), 1],
+  [{ version: 'v1', kind: 'Namespace', name: 'eu' }, 1],
+  [listed('Deployment', 'web', { group: 'apps' }), 0],
+])('a parent that syncs again may give a child for another cluster another source: %o', (resource, doubts) => {
+  const spec = { destination: { server: 'https://us.example', namespace: 'shop' } };
+  const child = application({ spec, resources: [{ ...resource, status: 'Synced' }] });
+  const root = parent('OutOfSync');
+  const found = after([root, child], patching(root, { spec: { syncPolicy: prune } }));
+  expect(found.filter((one) => one.includes('unknown'))).toHaveLength(doubts);
+});
+
 test('the claim of an Application for another cluster is not judged by the claim of that name on this one', () => {
   const app = application({ spec: { destination: { server: 'https://us.example', namespace: 'shop' } } });
   expect(after([app, ...claimed('uploads', 'Retain')], patching(app, { spec: { source: { path: 'v2' } } }))).toEqual([

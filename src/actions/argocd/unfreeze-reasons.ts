@@ -1,5 +1,6 @@
 import type { Guard, Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
+import { holdMarksIn } from '../../model/hold-mark.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { knownKind } from '../../model/kube-kinds.ts';
 import { isLookedFor } from './changes.ts';
@@ -77,7 +78,7 @@ export function reasonsAgainst(one: ApplicationFacts, unfinished: Unfinished, an
         next: ['find both descriptions: drctl duplicates PATH-OF-THE-REPOSITORY', lookHint(one)],
       }),
     );
-  const own = one.namespaces.flatMap((namespace) => unfinished[namespace] ?? []);
+  const own = placesOf(one).flatMap((namespace) => unfinished[namespace] ?? []);
   const early =
     note && one.cluster !== 'other' ? tooEarlyFor(one.name, one.missingBelow.length > 0 ? anywhere : own) : undefined;
   if (early) reasons.push(early);
@@ -96,6 +97,17 @@ export function reasonsAgainst(one: ApplicationFacts, unfinished: Unfinished, an
     );
   }
   return reasons;
+}
+
+/** Whether its sync gives other Applications what Git says of them now: perhaps another source or destination. */
+export function rewritesChildren({ differing }: ApplicationFacts): boolean {
+  return differing.some((label) => /^Application(?:Set)? /.test(label));
+}
+
+/** Namespaces in which it may write once it syncs. A parent or a set may lead a child back to the one for which it was stopped. */
+export function placesOf(one: ApplicationFacts): string[] {
+  const marks = rewritesChildren(one) || one.set !== undefined ? Object.values(holdMarksIn(one.annotations)) : [];
+  return [...new Set([...one.namespaces, ...marks.flatMap((mark) => mark.for ?? [])])];
 }
 
 /** Argo CD writes `ConfigMap/a is part of applications …`, and `Resource /ConfigMap/shop/a appeared 2 times …`. */

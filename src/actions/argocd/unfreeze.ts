@@ -20,7 +20,16 @@ import {
   SKIP_RECONCILE,
   surveyArgo,
 } from './survey.ts';
-import { isOursAlone, noteOfWords, prunes, type Reason, reasonsAgainst, standstillOf } from './unfreeze-reasons.ts';
+import {
+  isOursAlone,
+  noteOfWords,
+  placesOf,
+  prunes,
+  type Reason,
+  reasonsAgainst,
+  rewritesChildren,
+  standstillOf,
+} from './unfreeze-reasons.ts';
 import { type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { SEE_APPLICATIONS } from '../next.ts';
 
@@ -86,7 +95,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const survey = await surveyArgo(world.kube(situation.endpoint), given, situation);
   // a namespace of the same name on another cluster says nothing
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
-  const namespaces = [...new Set(back.flatMap((one) => one.namespaces))].toSorted();
+  const namespaces = [...new Set(back.flatMap(placesOf))].toSorted();
   const makesOthers = back.some(({ missingBelow }) => missingBelow.length > 0);
   const [unfinished, anywhere, blank] = await Promise.all([
     unfinishedIn(world, namespaces, situation),
@@ -272,9 +281,13 @@ function previewOf(applications: readonly ApplicationFacts[]): Evidence {
     rows: applications.map((one) => [
       one.name,
       one.differing.length > 3 ? `${one.differing.length} objects` : one.differing.join(', ') || 'nothing',
-      one.frozen !== undefined && prunes(noteOf(one.frozen))
-        ? one.prunable.map(({ label }) => label).join(', ') || 'nothing'
-        : 'nothing',
+      deletedText(one),
     ]),
   };
+}
+
+/** Argo CD compares a child with the source that it has now, and not with the one that its parent will give it. */
+function deletedText(one: ApplicationFacts): string {
+  const own = one.frozen !== undefined && prunes(noteOf(one.frozen)) ? one.prunable.map(({ label }) => label) : [];
+  return [...own, ...(rewritesChildren(one) ? ['not known: it rewrites Applications'] : [])].join(', ') || 'nothing';
 }

@@ -62,7 +62,14 @@ function plan(given: Input, { locations, only }: Seen, situation: Situation): Pl
     };
   const items =
     given.state === 'read-only'
-      ? chosen.flatMap((one) => holdItems(heldOf(one), 'ReadOnly', 'no backup in it expires or is deleted', situation))
+      ? chosen.flatMap((one) =>
+          holdItems(
+            heldOf(one),
+            'ReadOnly',
+            'no backup in it expires or is deleted. No new one is made there, of any namespace',
+            situation,
+          ),
+        )
       : chosen.flatMap((one) => releaseItems(heldOf(one), situation));
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {

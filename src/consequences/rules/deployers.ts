@@ -56,7 +56,9 @@ export const deployers: ConsequenceRule = {
         .filter(({ kind }) => kind !== 'VolumeSnapshotContent')
         .map(({ thing }) => thing.object),
     );
-    const data = reach.filter((one) => isData(one) && !(own.has(one.object) && dataOf(one, view) === 'kept'));
+    const data = reach.filter(
+      (one) => (isData(one) || !view.find(one)) && !(own.has(one.object) && dataOf(one, view) === 'kept'),
+    );
     return doubtsAbout(data, `${nameOf(is)} may let it be deleted${gitText(is)}`, view);
   },
 };

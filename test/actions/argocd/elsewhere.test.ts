@@ -86,6 +86,20 @@ it('does not unfreeze what would make a deleted Application again, while any vol
   });
 });
 
+it('does not unfreeze a parent that may lead its child back to the namespace for which it was stopped', async () => {
+  const resources = [{ kind: 'Application', namespace: 'argocd', name: 'child', status: 'OutOfSync' }];
+  const root = app('root', { namespace: 'argocd', status: { resources } });
+  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
+  const hub = new Hub(root, app('child', { namespace: 'staging', parent: 'root' }), loose);
+  const situation = of('east', { about: 'shop' }, true);
+  await hub.carryOut('freeze', ALL, situation);
+  const planned = await hub.carryOut('unfreeze', ALL, situation);
+  expect(planned).toMatchObject({
+    because: expect.stringContaining('too early for root: claim shop/data-0') as string,
+  });
+  expect(JSON.stringify(planned)).toContain('not known: it rewrites Applications');
+});
+
 describe('where Argo CD is not installed', () => {
   const unserved = ['Application'];
   const tracked = (id?: string): KubeObject => ({
