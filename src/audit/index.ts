@@ -18,6 +18,7 @@ import { backups } from './rules/backups.ts';
 import { cascades } from './rules/cascades.ts';
 import { circles } from './rules/circles.ts';
 import { collisions } from './rules/collisions.ts';
+import { deployedGuard } from './rules/deployed-guard.ts';
 import { deletions } from './rules/deletions.ts';
 import { janitors } from './rules/janitors.ts';
 import { lostClaims } from './rules/lost-claims.ts';
@@ -46,6 +47,7 @@ export const AUDIT_RULES: readonly AuditRule[] = [
   postponements,
   orphans,
   collisions,
+  deployedGuard,
   cascades,
   scalings,
   manifests,
