@@ -93,7 +93,7 @@ describe('the plan', () => {
       'Nothing was changed. Incident start 02:50Z, 50m ago.',
       '',
       'BLOCKED   Title of ambiguous: two candidates for claim shop/data-search-0',
-      '          Until that is cleared or skipped, drctl only keeps volumes, takes',
+      '          Until that is cleared or skipped, drctl at most keeps volumes, takes',
       '          snapshots, and stops deployers and backups.',
       'WILL DO   1 Nothing more is lost (cannot start yet)',
       '          2 Every claim back on its own volume (cannot start yet)',

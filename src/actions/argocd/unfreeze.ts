@@ -289,5 +289,8 @@ function previewOf(applications: readonly ApplicationFacts[]): Evidence {
 /** Argo CD compares a child with the source that it has now, and not with the one that its parent will give it. */
 function deletedText(one: ApplicationFacts): string {
   const own = one.frozen !== undefined && prunes(noteOf(one.frozen)) ? one.prunable.map(({ label }) => label) : [];
-  return [...own, ...(rewritesChildren(one) ? ['not known: it rewrites Applications'] : [])].join(', ') || 'nothing';
+  return (
+    [...own, ...(rewritesChildren(one) ? ['what its Applications lose by a new source (not known)'] : [])].join(', ') ||
+    'nothing'
+  );
 }

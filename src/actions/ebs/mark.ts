@@ -6,6 +6,7 @@ import { currentTag } from '../../model/old-names.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
+import { mindOf } from '../minds.ts';
 import { diskReads, doubtsEvidence, doubtsOf, withoutDisks } from './disks.ts';
 
 const input = z.strictObject({
@@ -80,9 +81,12 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
   const count = isHold
     ? near.filter(({ owner }) => owner.is === 'target').length
     : near.filter(({ volume }) => !tagOf(volume)).length + off.length;
+  const kept = waiting === 1 ? '1 volume keeps' : `${waiting} volumes keep`;
+  const mind = mindOf(waiting === 0 ? undefined : `${kept} the do-not-delete tag: no claim is back on that data`);
   if (off.length === 0)
     return {
       effect: 'satisfied',
+      ...mind,
       because: `${count} volumes ${isHold ? 'have the' : 'have no'} do-not-delete tag${left}${doubts}`,
     };
   const items = off.map(({ volume }) => ({
@@ -92,7 +96,7 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
     because: isHold ? 'nobody shall delete it' : 'its recovery is over',
   }));
   const because = `${items.length} of ${count} volumes ${isHold ? 'lack' : 'still have'} the do-not-delete tag${left}${doubts}`;
-  return { effect: 'changes', items, because, ...(evidence.length > 0 && { evidence }) };
+  return { effect: 'changes', items, because, ...mind, ...(evidence.length > 0 && { evidence }) };
 }
 
 /** Where no volume is bound to its claim, this one may be what it waits for. */

@@ -88,7 +88,7 @@ function blockedTexts({ missing }: Plan, steps: readonly PlannedStep[]): string[
     ...(blocked.length === 0
       ? []
       : [
-          'Until that is cleared or skipped, drctl only keeps volumes, takes snapshots, and stops deployers and backups.',
+          'Until that is cleared or skipped, drctl at most keeps volumes, takes snapshots, and stops deployers and backups.',
         ]),
     ...limited(missing.map(({ permission, reason }) => `You may not ${permission}: ${reason}`)),
   ];

@@ -17,11 +17,10 @@ export function unfinishedLines(state: RunState, width: number): string[] {
       width,
     );
   return [
-    ...about(
-      'HALF DONE',
-      isHalfDone,
-      (step) =>
-        `: ${farText(step)}. A resume does the rest that was approved without asking again, also if that deletes`,
+    ...about('HALF DONE', isHalfDone, (step) =>
+      state.steps[`${step.id}:undo`]
+        ? `: ${farText(step)}, and then an undo. A resume asks again if it has to repeat a change`
+        : `: ${farText(step)}. A resume does the rest that was approved without asking again, also if that deletes`,
     ),
     ...about(
       'NOT BEGUN',

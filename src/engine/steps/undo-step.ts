@@ -89,7 +89,7 @@ async function wayBack(
   const { change } = done.begun;
   const kind = kindOf(kinds, change);
   const reverse = kind.reverse?.(change, done.result ?? null);
-  if (!reverse) return 'there is no way back from this';
+  if (!reverse) return 'drctl undo cannot set this back';
   const found = await kind.probe(change, world, done.sentAt);
   if (found !== 'done') return found === 'absent' ? AS_BEFORE : 'it was changed again since';
   return (await kind.writtenSince?.(change, world)) ?? reverse;
@@ -200,7 +200,7 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext)
     step: plan.step,
     // a yes to an earlier undo of the same changes is no yes to this one
     about: { undo: plan.step, changes: plan.changes, after: doneIn(context.recorder.state, planned.id).length },
-    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${left.length} stay as they are.`}${stillNeededText(plan.step, context)}`,
+    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'more change')} cannot be undone.`}${stillNeededText(plan.step, context)}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',

@@ -62,6 +62,7 @@ describe('ebs/mark', () => {
     expect(planned).toMatchObject({
       effect: 'satisfied',
       because: expect.stringContaining('1 whose claims have no volume'),
+      mind: expect.stringContaining('1 volume keeps the do-not-delete tag'),
     });
   });
 
