@@ -50,7 +50,12 @@ export function standstillOf(one: ApplicationFacts, isBlank: boolean, { address 
 }
 
 /** Why none may be let go. What Argo CD would do first is told only by a look that is fresh; a stale one blocks nothing. */
-export function reasonsAgainst(one: ApplicationFacts, unfinished: Unfinished, anywhere: readonly string[]): Reason[] {
+export function reasonsAgainst(
+  one: ApplicationFacts,
+  all: readonly ApplicationFacts[],
+  unfinished: Unfinished,
+  anywhere: readonly string[],
+): Reason[] {
   const reasons: Reason[] = [];
   // it stays stopped, whatever its source says
   if (one.holders && !isOursAlone(one)) return reasons;
@@ -78,7 +83,7 @@ export function reasonsAgainst(one: ApplicationFacts, unfinished: Unfinished, an
         next: ['find both descriptions: drctl duplicates PATH-OF-THE-REPOSITORY', lookHint(one)],
       }),
     );
-  const own = placesOf(one).flatMap((namespace) => unfinished[namespace] ?? []);
+  const own = placesOf(one, all).flatMap((namespace) => unfinished[namespace] ?? []);
   const early =
     note && one.cluster !== 'other' ? tooEarlyFor(one.name, one.missingBelow.length > 0 ? anywhere : own) : undefined;
   if (early) reasons.push(early);
@@ -104,10 +109,17 @@ export function rewritesChildren({ differing }: ApplicationFacts): boolean {
   return differing.some((label) => /^Application(?:Set)? /.test(label));
 }
 
-/** Namespaces in which it may write once it syncs. A parent or a set may lead a child back to the one for which it was stopped. */
-export function placesOf(one: ApplicationFacts): string[] {
+/**
+ * Namespaces in which it may write once it syncs. A parent or a set may lead a child back to the one for which it was stopped. If one of `all`
+ * deploys there already, that one answers for it.
+ */
+export function placesOf(one: ApplicationFacts, all: readonly ApplicationFacts[]): string[] {
   const marks = rewritesChildren(one) || one.set !== undefined ? Object.values(holdMarksIn(one.annotations)) : [];
-  return [...new Set([...one.namespaces, ...marks.flatMap((mark) => mark.for ?? [])])];
+  const isLookedAt = (namespace: string): boolean =>
+    all.some((other) => isOursAlone(other) && other.cluster !== 'other' && other.namespaces.includes(namespace));
+  return [
+    ...new Set([...one.namespaces, ...marks.flatMap((mark) => mark.for ?? []).filter((name) => !isLookedAt(name))]),
+  ];
 }
 
 /** Argo CD writes `ConfigMap/a is part of applications …`, and `Resource /ConfigMap/shop/a appeared 2 times …`. */

@@ -95,7 +95,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const survey = await surveyArgo(world.kube(situation.endpoint), given, situation);
   // a namespace of the same name on another cluster says nothing
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
-  const namespaces = [...new Set(back.flatMap(placesOf))].toSorted();
+  const namespaces = [...new Set(back.flatMap((one) => placesOf(one, back)))].toSorted();
   const makesOthers = back.some(({ missingBelow }) => missingBelow.length > 0);
   const [unfinished, anywhere, blank] = await Promise.all([
     unfinishedIn(world, namespaces, situation),
@@ -147,7 +147,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     };
   const evidence = [previewOf(applications)];
   const reasons = applications
-    .flatMap((one) => reasonsAgainst(one, unfinished, anywhere))
+    .flatMap((one) => reasonsAgainst(one, applications, unfinished, anywhere))
     .filter(({ guard }) => !isOverridden(guard, situation));
   const isHeld = applications.some(({ holders }) => holders?.ours) || sets?.holders?.ours === true;
   if (reasons.length > 0 && isHeld) return { ...blockedBy(reasons), evidence };
