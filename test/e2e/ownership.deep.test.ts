@@ -17,7 +17,8 @@ const CLAIMS = { verb: 'create', resource: 'persistentvolumeclaims' };
 /** A run in the middle of the rebind, slow enough to be met there. */
 async function underWay(delayMs = 3_000) {
   await place.fault({ ...CLAIMS, times: 1 }, { delayMs });
-  const first = await startUntil(place, [...RUN, '--yes'], 'rebind: PersistentVolume ');
+  // it may have to outlive a takeover, which waits forty seconds, and the whole recovery after that
+  const first = await startUntil(place, [...RUN, '--yes'], 'rebind: PersistentVolume ', { timeout: 110_000 });
   const { run } = await statusOf(place);
   return { ...first, run };
 }

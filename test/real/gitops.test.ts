@@ -125,7 +125,8 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
   });
 
   test('a location that drctl made read-only keeps a backup that has run out, and takes none', async () => {
-    await backUp('short', { ttl: '6s' });
+    // long enough for drctl to start on a busy machine
+    await backUp('short', { ttl: '25s' });
     assertCode(await stage.act('velero/location', { state: 'read-only' }), 0);
     expect(await backUp('refused')).toMatchObject({
       status: {
@@ -135,7 +136,7 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
         ],
       },
     });
-    await sleep(15_000);
+    await sleep(33_000);
     expect((await stage.client.request('GET', `${API}/backups/short`)).status).toBe(200);
     // what happens to the backup then is for a person to decide: no flag answers that
     assertCode(await stage.actAsPerson('velero/location', { state: 'as-before' }), 0);
