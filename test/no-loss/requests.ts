@@ -24,7 +24,8 @@ type KubeRequest =
       readonly propagation?: 'Orphan' | 'Background' | 'Foreground';
     };
 
-export const TAGS = { 'example.com/note': 'seen' };
+/** One of drctl's own: it never removes another's, so the undo of such a tag would be refused on purpose. */
+export const TAGS = { 'drctl/note': 'seen' };
 
 /** Sends it as it is. Throws what the API answers when it refuses. */
 export async function sendRaw(request: Request, seen: Seen, sandbox: Sandbox): Promise<void> {
