@@ -200,7 +200,7 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext)
     step: plan.step,
     // a yes to an earlier undo of the same changes is no yes to this one
     about: { undo: plan.step, changes: plan.changes, after: doneIn(context.recorder.state, planned.id).length },
-    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'more change')} cannot be undone.`}${stillNeededText(plan.step, context)}`,
+    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'other change')} will not be undone.`}${stillNeededText(plan.step, context)}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',
