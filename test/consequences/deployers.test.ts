@@ -170,6 +170,30 @@ test.each([
   expect(found.filter((one) => one.includes('unknown'))).toHaveLength(doubts);
 });
 
+describe('a set of another cluster is in doubt', () => {
+  const spec = { destination: { server: 'https://us.example', namespace: 'shop' } };
+  const root = parent('OutOfSync');
+  const doubts = (set: JsonObject, ...here: ReturnType<typeof make>[]) => {
+    const resources = [listed('StatefulSet', 'db', { group: 'apps', ...set }), listed('ConfigMap', 'settings')];
+    const found = after(
+      [root, application({ spec, resources }), ...here],
+      patching(root, { spec: { syncPolicy: prune } }),
+    );
+    return found.filter((one) => one.startsWith('StatefulSet'));
+  };
+
+  test('also if it differs from Git, unless it is missing', () => {
+    expect(doubts({ status: 'OutOfSync' })).toHaveLength(1);
+    expect(doubts({ status: 'OutOfSync', health: { status: 'Missing' } })).toEqual([]);
+  });
+
+  test('unless the mark of its Application shows that the other cluster is this one', () => {
+    const annotations = { 'argocd.argoproj.io/tracking-id': 'shop:/ConfigMap:shop/settings' };
+    expect(doubts({ status: 'Synced' }, make('v1 ConfigMap shop/settings'))).toHaveLength(1);
+    expect(doubts({ status: 'Synced' }, make('v1 ConfigMap shop/settings', { annotations }))).toEqual([]);
+  });
+});
+
 test('the claim of an Application for another cluster is not judged by the claim of that name on this one', () => {
   const app = application({ spec: { destination: { server: 'https://us.example', namespace: 'shop' } } });
   expect(after([app, ...claimed('uploads', 'Retain')], patching(app, { spec: { source: { path: 'v2' } } }))).toEqual([

@@ -1,6 +1,7 @@
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES, UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
 
@@ -13,13 +14,7 @@ export function syncs({ object }: Thing): boolean {
 /** Whether its status tells what it would prune: compared without an error, and with the source that it has now. */
 export function isCompared({ object }: Thing): boolean {
   const asked = fieldOf(object, 'operation', 'sync');
-  const revision = textAt(asked, 'revision');
-  const isOwn =
-    revision === undefined || revision === 'HEAD' || revision === textAt(object, 'status', 'sync', 'revision');
-  // an automated sync names the source of the Application itself
-  const source = fieldOf(asked, 'source');
-  const isOther = source !== undefined && !same(source, fieldOf(object, 'spec', 'source'));
-  if (!isOwn || isOther || fieldOf(asked, 'sources') !== undefined) return false;
+  if (!isAsCompared(asked, object)) return false;
   const status = textAt(object, 'status', 'sync', 'status');
   if (status !== 'Synced' && status !== 'OutOfSync') return false;
   const failed = listAt(object, 'status', 'conditions').some((one) => textAt(one, 'type')?.endsWith('Error') === true);
@@ -27,6 +22,21 @@ export function isCompared({ object }: Thing): boolean {
   if (failed || !isJsonObject(compared)) return !failed;
   return ['source', 'sources', 'destination'].every(
     (field) => compared[field] === undefined || same(compared[field], fieldOf(object, 'spec', field)),
+  );
+}
+
+/** Whether a sync that is asked for takes the sources and revisions that were compared. An automated sync names them all. */
+function isAsCompared(asked: unknown, application: KubeObject): boolean {
+  const sync = fieldOf(application, 'status', 'sync');
+  const compared = [textAt(sync, 'revision'), ...textsAt(sync, 'revisions')].filter((one) => one !== undefined);
+  const revisions = [textAt(asked, 'revision'), ...textsAt(asked, 'revisions')].filter((one) => one !== undefined);
+  const isOwn = (field: string): boolean =>
+    fieldOf(asked, field) === undefined || same(fieldOf(asked, field), fieldOf(application, 'spec', field));
+  return (
+    revisions.every((one, index) => one === 'HEAD' || one === compared[index]) &&
+    fieldOf(asked, 'manifests') === undefined &&
+    isOwn('source') &&
+    isOwn('sources')
   );
 }
 

@@ -17,6 +17,8 @@ export interface Managed {
   readonly prunable: boolean;
   /** Its last comparison says that it is as in the source. */
   readonly isSynced: boolean;
+  /** Its health says that it does not exist. Since 3.0 Argo CD says so only where it is told to (argo-cd docs: upgrading 2.14 to 3.0). */
+  readonly isMissing?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;
 }
@@ -99,8 +101,9 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
   const object = thing
     ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }
     : named;
+  const isMissing = textAt(one, 'health', 'status') === 'Missing';
   return WATCHED.has(kind) || (isRemote(application) && mayTakeAlong(named))
-    ? { thing: { endpoint: application.endpoint, object }, kind, prunable, isSynced, seen: false }
+    ? { thing: { endpoint: application.endpoint, object }, kind, prunable, isSynced, isMissing, seen: false }
     : undefined;
 }
 

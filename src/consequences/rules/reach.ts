@@ -5,7 +5,7 @@ import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
-import { isRemote, leftBehind, managedBy, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import { isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {
   deployedByFlux,
@@ -79,17 +79,21 @@ function isKeptByPolicy(one: Thing, view: ClusterView): boolean {
   return dataOf({ ...one, object: { ...one.object, spec } }, view) === 'lost';
 }
 
-/** Data in reach on other clusters, where only the status of an Application tells of it. What is Synced exists. Claims of a set or a database are not listed there, so these stand for them, and so does a namespace. */
+/**
+ * Data in reach on other clusters, where only the status of an Application tells of it. Claims of a set or a database are not listed there, so
+ * these stand for them, and so does a namespace. An object counts unless the status says that it is missing.
+ */
 export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
   return allBelow([top], view)
     .filter((one) => isKind(one, ARGO, 'Application') && isRemote(one))
-    .map((one) => managedBy(one, view))
-    .flatMap((managed) => {
-      // Argo CD may know this cluster by any name, and a custom resource here is only read if it owns data
-      const isHere = managed.some(({ seen }) => seen);
+    .flatMap((application) => {
+      const managed = managedBy(application, view);
+      // Argo CD may know this cluster by any name. A name that both clusters have proves nothing: the mark of the Application does
+      if (managed.some(({ thing, seen }) => seen && marks(application, thing, view)))
+        return managed.flatMap(({ thing, seen, isSynced }) => (!seen && isSynced && isData(thing) ? [thing] : []));
       return managed
-        .flatMap(({ thing, seen, isSynced }) => (!seen && isSynced ? [thing] : []))
-        .filter((one) => isData(one) || (!isHere && (isKind(one, '', 'Namespace') || mayTakeAlong(one.object))));
+        .flatMap(({ thing, seen, isMissing }) => (seen || isMissing ? [] : [thing]))
+        .filter((one) => isData(one) || isKind(one, '', 'Namespace') || mayTakeAlong(one.object));
     });
 }
 
