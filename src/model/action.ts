@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { Change, Item, Scope } from './change.ts';
 import type { Digest } from './digest.ts';
-import type { Json } from './json.ts';
+import type { Json, JsonObject } from './json.ts';
 import type { Evidence } from './question.ts';
 import type { OwnCluster } from './target.ts';
 import type { Told } from './told.ts';
@@ -103,6 +103,12 @@ export type Planned =
       readonly evidence?: readonly Evidence[];
     };
 
+/** An action by its name, with its input. */
+export interface Ender {
+  readonly uses: string;
+  readonly with: JsonObject;
+}
+
 /** What lint and help need of an action, without being able to run it. */
 export interface ActionSignature {
   readonly name: string;
@@ -117,6 +123,8 @@ export interface ActionSignature {
   readonly undoes?: string;
   /** Where the same action also takes back what it establishes: whether this input establishes it. Absent: always. */
   mayProtect?(input: Json): boolean;
+  /** The step that ends this protection with care, for `with` as it is written. `drctl undo` only reverses writes, so it asks that step what speaks against it. */
+  endedBy?(input: JsonObject): Ender;
   /** The namespace whose data or workloads it brings back: it is looked at once more before the run may call them recovered. */
   recovers?(input: Json): string;
   /** The volumes that the runbook itself has chosen, by `namespace/claim`: the last look holds the claims to them. */
@@ -143,6 +151,7 @@ export interface ActionSpec<World, Input, Seen> {
   establishes?: string;
   undoes?: string;
   mayProtect?(input: Input): boolean;
+  endedBy?: (input: JsonObject) => Ender;
   touches(input: Input): readonly Scope[];
   recovers?(input: Input): string;
   chooses?(input: Input): Readonly<Record<string, string>>;
@@ -164,6 +173,7 @@ export function defineAction<World, Input, Seen>(spec: ActionSpec<World, Input, 
     ...(spec.establishes !== undefined && { establishes: spec.establishes }),
     ...(spec.undoes !== undefined && { undoes: spec.undoes }),
     ...(spec.mayProtect && { mayProtect: (input: Json) => spec.mayProtect?.(parse(input)) ?? true }),
+    ...(spec.endedBy && { endedBy: spec.endedBy }),
     touches: (input) => spec.touches(parse(input)),
     ...(spec.recovers && { recovers: (input: Json) => spec.recovers?.(parse(input)) ?? '' }),
     ...(spec.chooses && { chooses: (input: Json) => spec.chooses?.(parse(input)) ?? {} }),

@@ -101,6 +101,17 @@ test('protect-data is one question, and what any later runbook finds satisfied',
   assertCode(again, 2);
 });
 
+test('an undo of the freeze says first what the unfreeze would refuse, and no flag answers it', async () => {
+  const stopped = await place.run([...RUN, '--until', 'protect-data']);
+  place.forgetAudit();
+  const undone = await place.run(['undo', documentOf(stopped).run, 'stop-freeze', '--yes']);
+  assertCode(undone, 4);
+  expect(undone.stdout.replace(/\s+/g, ' ')).toMatch(
+    /NOT SAFE: too early for \S+ claim metrics\/\S+ is on another volume/,
+  );
+  expect(place.changes()).toEqual([]);
+});
+
 describe('wrong turns', () => {
   /** Recovered, but Argo CD still frozen. */
   async function untilSource(): Promise<string> {

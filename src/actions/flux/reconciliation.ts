@@ -51,6 +51,7 @@ export const fluxReconciliation = defineAction<ReadWorld, Input, Seen>({
   input,
   establishes: 'suspension',
   mayProtect: ({ state }) => state === 'suspended',
+  endedBy: () => ({ uses: 'flux/reconciliation', with: { state: 'as-before' } }),
   touches: () => [
     { endpoint: 'cluster', verbs: ['patch'], kinds: ['Kustomization', 'HelmRelease'], worst: 'safe' },
     markReads(),

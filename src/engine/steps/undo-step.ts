@@ -20,6 +20,7 @@ import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
 import { writesAgain, writeSameField } from '../planning/same-field.ts';
 import { sureOfCluster } from './reestablish.ts';
+import { objectionsTo } from './objections.ts';
 import { settleLost } from './settle-lost.ts';
 import { recover } from './trouble.ts';
 
@@ -119,7 +120,8 @@ export async function undoStep(step: string, context: RunContext): Promise<Undon
   const planned = plannedUndo(instance, plan);
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
-  if (!(await context.asker.agrees(undoQuestion(planned, plan, context), whenNo))) return 'stopped';
+  const objections = await objectionsTo(step, context);
+  if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
   const result = await performItems(instance.id, planned.items, context.executor);
@@ -187,9 +189,9 @@ function plannedUndo({ id, step }: Instance, { changes }: UndoPlan): PlannedStep
   return { id, phase: step.phase, title: step.title, uses: step.uses, effect: 'changes', because: '', items: [item] };
 }
 
-/** Taking back what deletes, or anything on production, wants the target's name. */
-function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext): Ask {
-  const grave = worstRisk(plan.changes.map((change) => change.risk)) === 'destructive';
+/** Taking back what deletes, against an objection, or anything on production, wants the target's name. */
+function undoQuestion(planned: PlannedStep, plan: UndoPlan, objections: readonly string[], context: RunContext): Ask {
+  const grave = objections.length > 0 || worstRisk(plan.changes.map((change) => change.risk)) === 'destructive';
   const typed = grave || context.target.class === 'production';
   const { kinds } = context.executor;
   const back = plan.changes.map((change) => kindOf(kinds, change).describe(change));
@@ -199,15 +201,20 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, context: RunContext)
     planned,
     step: plan.step,
     // a yes to an earlier undo of the same changes is no yes to this one
-    about: { undo: plan.step, changes: plan.changes, after: doneIn(context.recorder.state, planned.id).length },
-    text: `Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'other change')} will not be undone.`}${stillNeededText(plan.step, context)}`,
+    about: {
+      undo: plan.step,
+      changes: plan.changes,
+      objections,
+      after: doneIn(context.recorder.state, planned.id).length,
+    },
+    text: `${objections.map((one) => `NOT SAFE: ${one}. `).join('')}Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'other change')} will not be undone.`}${stillNeededText(plan.step, context)}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',
       reversible: 'Not by drctl undo. The next resume or run of this runbook does the step again, or asks whether to',
     },
     ...(typed && { typed: context.target.name }),
-    unforeseen: hasUnknown(planned),
+    unforeseen: objections.length > 0 || hasUnknown(planned),
   };
 }
 
