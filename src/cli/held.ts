@@ -14,5 +14,5 @@ export async function heldOn(target: string | undefined, tools: Toolbox): Promis
 }
 
 export function heldJson(held: StandingHolds | undefined): object {
-  return { holds: held?.holds ?? [], holdsUnseen: held?.unseen ?? [] };
+  return { holds: held?.holds ?? [], holdsUnseen: held?.unseen ?? [], tagged: held?.tagged ?? null };
 }

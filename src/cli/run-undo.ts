@@ -1,21 +1,22 @@
+import { findRunToRead } from '../operations/runs.ts';
 import { undo } from '../operations/undo.ts';
 import { targetOfRun, withTools, type CommonFlags } from './run-run.ts';
 import { consentOf, requireBecause } from './session-flags.ts';
 
 /** On the target that the run was on: there is no other to choose. */
 export async function undoCommand(
-  run: string,
+  run: string | undefined,
   step: string | undefined,
   flags: CommonFlags & { readonly 'take-over': boolean },
 ): Promise<void> {
   const because = flags['take-over'] ? requireBecause('--take-over', flags.because) : flags.because;
   await withTools(
     flags,
-    (tools) => targetOfRun(run, undefined, tools),
-    (tools, _target, drain) =>
+    async (tools) => targetOfRun(await findRunToRead(run, undefined, tools), undefined, tools),
+    async (tools, _target, drain) =>
       undo(
         {
-          run,
+          run: await findRunToRead(run, undefined, tools),
           step,
           consent: consentOf(flags),
           drain,
@@ -24,6 +25,6 @@ export async function undoCommand(
         },
         tools,
       ),
-    { done: 'UNDONE', exceptions: 'NOT ALL UNDONE', declined: 'NOTHING UNDONE' },
+    { done: 'UNDONE', exceptions: 'NOT ALL UNDONE', declined: 'NOTHING UNDONE', paused: 'UNDO PAUSED' },
   );
 }

@@ -40,8 +40,9 @@ async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Prom
   warnOfLeft(heard);
   if (flags.json) return document({ ...heard, word: 'abort', ...heldJson(held) });
   const width = widthOf(process.stdout);
-  const off = held && held.holds.length + held.unseen.length > 0 ? holdsText(printable(held), width) : '';
-  const nothing = held ? `Nothing on ${held.target} is switched off by drctl.\n` : '';
+  const off = held ? holdsText(printable(held), width) : '';
+  const isClear = held !== undefined && held.holds.length + held.unseen.length === 0;
+  const nothing = isClear ? `Nothing on ${held.target} is switched off by drctl.\n` : '';
   const lines = [
     `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.`,
     ...halfDoneLines(printable(state), width),
@@ -49,7 +50,7 @@ async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Prom
       ? wrapped('To finish the work, run the same runbook again. It looks first, and shows its plan.', width)
       : []),
   ];
-  process.stdout.write(`${lines.join('\n')}\n${off || nothing}`);
+  process.stdout.write(`${lines.join('\n')}\n${nothing}${off}`);
 }
 
 interface AnswerFlags extends WordFlags {

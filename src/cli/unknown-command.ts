@@ -21,6 +21,17 @@ function unknownCommand(argv: readonly string[], commands: readonly string[]): D
       // what people type who know kubectl: the cluster without its flag
       nextSteps: [commandLine(['drctl', command, ...(command === 'audit' ? ['--context', surplus] : ['--help'])])],
     });
+  // a guess may name a command that deletes: "sandbox up" is near to "sandbox stop"
+  const known = names.flatMap((name) => (name.startsWith(`${command} `) ? name.slice(command.length + 1) : []));
+  if (known.length > 0)
+    return new DrctlError(
+      'UnknownCommand',
+      'user',
+      `there is no command "${words.join(' ')}". "drctl ${command}" has: ${known.join(', ')}`,
+      {
+        nextSteps: [`drctl ${command} --help`],
+      },
+    );
   const near = nearestWord(words.slice(0, 2).join(' '), names) ?? nearestWord(words[0] ?? '', names);
   return new DrctlError(
     'UnknownCommand',

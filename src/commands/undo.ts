@@ -5,7 +5,7 @@ import { COMMON_FLAGS, CONSENT_FLAGS } from '../cli/flags.ts';
 export class Undo extends BaseCommand {
   static override summary = 'Undo what a step of a run did, as far as the cluster still shows it';
   static override args = {
-    run: Args.string({ required: true, description: 'the run, finished or not' }),
+    run: Args.string({ description: 'the run, finished or not. Without it: what can be undone of the last run' }),
     step: Args.string({
       description: 'its id or title; STEP[KEY] for one key of a forEach. Without it: what can be undone',
     }),

@@ -13,3 +13,6 @@ export const MOVED_TAGS = { namespace: 'drctl/pvc/namespace', name: 'drctl/pvc/n
 
 /** drctl's own, on its snapshots. They do not get the tags of the drivers: installers delete what has those when they delete the cluster. */
 export const CLUSTER_TAG = 'drctl/cluster';
+
+/** drctl's own, for people and for cleaners of unused volumes: this one is being recovered. Its value is `target/step`. */
+export const HOLD_TAG = 'drctl/do-not-delete';

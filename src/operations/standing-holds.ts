@@ -10,6 +10,7 @@ import { inContext } from '../model/in-context.ts';
 import { commandLine, quoted } from '../model/quote.ts';
 import type { Target } from '../model/target.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { type TaggedDisks, taggedDisks } from './tagged-disks.ts';
 import type { Toolbox } from './toolbox.ts';
 
 /** One object that drctl has stopped, and for whom: read from the marks on it, whatever became of the run. */
@@ -28,6 +29,8 @@ export interface StandingHolds {
   readonly holds: readonly StandingHold[];
   /** What could not be looked at, in words: then there may be more. */
   readonly unseen: readonly string[];
+  /** Absent where the cluster could not be reached. */
+  readonly tagged?: TaggedDisks;
 }
 
 /** A person waits for `status`: a cluster that takes longer is said to be out of reach. */
@@ -67,10 +70,19 @@ export async function standingHolds(target: Target, tools: Pick<Toolbox, 'openWo
       const looks = endpoints.flatMap((endpoint) =>
         PLACES.map(async (place) => named(await holdsAt(world.kube(endpoint), place, target), target[endpoint])),
       );
+      // a cloud that is slow must not hide what the cluster says
+      const tags = Promise.race([taggedDisks(name, world), tooLate]).catch((error: unknown) => ({
+        unseen: messageOf(error),
+      }));
       const found = await Promise.race([Promise.all(looks), tooLate]);
       // two endpoints may be one cluster
       const holds = new Map(found.flatMap((one) => one.holds).map((one) => [`${one.uid} ${one.key}`, one.hold]));
-      return { target: name, holds: [...holds.values()], unseen: [...new Set(found.flatMap(({ unseen }) => unseen))] };
+      return {
+        target: name,
+        holds: [...holds.values()],
+        unseen: [...new Set(found.flatMap(({ unseen }) => unseen))],
+        tagged: await tags,
+      };
     } finally {
       await close();
     }

@@ -78,3 +78,12 @@ it('does not promise that resuming a run starts its holds at once', () => {
   );
   expect(text).not.toContain('To start them again:');
 });
+
+it('names tags that are left, with the command that removes them', () => {
+  const tagged = { disks: [{ id: 'vol-1', namespace: 'shop' }, { id: 'vol-2' }] };
+  expect(holdsText({ target: 'prod', holds: [], unseen: [], tagged }, 100)).toBe(
+    `TAGS  do-not-delete is on 2 volumes, of shop. To remove it from those whose claims are back:
+drctl run end-protection --target prod --param namespace=shop
+`,
+  );
+});

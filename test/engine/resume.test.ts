@@ -65,6 +65,16 @@ describe('resume', () => {
 
   const requests = (bench: Bench) => bench.world.audit.map((one) => one.request).toSorted();
 
+  it('says that a question needs no answer, where somebody has done its step by hand meanwhile', async () => {
+    const runbook = runbookOf({ p: { a: { gate: { confirm: true, at: 'before' } } } });
+    const [bench, other] = [new Bench(runbook), new Bench(runbook)];
+    await bench.run({ script: answers({ 'a:confirm': 'nobody' }) });
+    await other.run();
+    const later = new Bench(runbook, { world: other.world, place: bench.place });
+    expect(await later.resume()).toMatchObject({ exit: 'done' });
+    expect(JSON.stringify(later.host.codes('warning'))).toMatch(/question \d needs no answer any more/);
+  });
+
   it('refuses a run that another process has, and names it', async () => {
     const bench = new Bench(two());
     const first = bench.run({ script: answers({ confirm: 'never' }) });

@@ -53,6 +53,7 @@ it('finds whatever drctl holds by the marks on it, with who, since when and what
   expect(await lookAt(stillWorld({ objects }))).toEqual({
     target: 'east',
     unseen: [],
+    tagged: { disks: [] },
     holds: [
       { object: 'Application ns/shop', by: 'east/freeze', ...STAMP, own: true, command: start },
       { object: 'Application ns/shop', by: 'west/freeze', ...STAMP, own: false },
@@ -110,3 +111,31 @@ it('says in one line that a cluster cannot be reached, or does not answer in tim
   const never = { ...world.kube('cluster'), resource: () => new Promise<undefined>(() => undefined) };
   expect((await lookAt({ ...world, kube: () => never })).unseen).toEqual(['no answer within 5 s']);
 }, 10_000);
+
+it('finds the disks that this target has tagged, and not those of another', async () => {
+  const disk = (id: string, by: string) => ({
+    id,
+    state: 'available',
+    sizeGiB: 1,
+    zone: 'a',
+    createTime: STAMP.at,
+    attachments: [],
+    tags: {
+      'drctl/do-not-delete': by,
+      'kubernetes.io/created-for/pvc/namespace': 'shop',
+      'kubernetes.io/created-for/pvc/name': 'db',
+    },
+  });
+  const volumes = [disk('vol-1', 'east/hold'), disk('vol-2', 'east-2/hold')];
+  expect((await lookAt(stillWorld({ volumes }))).tagged).toEqual({ disks: [{ id: 'vol-1', namespace: 'shop' }] });
+  expect((await lookAt(stillWorld({ noCloud: true }))).tagged).toEqual({ disks: [] });
+});
+
+it('shows what is stopped although the cloud cannot be read', async () => {
+  const world = stillWorld({ objects: [held('StatefulSet', 'db', { 'drctl/rebind-replicas': '3' }, { replicas: 0 })] });
+  const found = await lookAt({
+    ...world,
+    cloud: { ...world.cloud, volumes: () => Promise.reject(new Error('no login')) },
+  });
+  expect(found).toMatchObject({ holds: [{ object: 'StatefulSet ns/db' }], tagged: { unseen: 'no login' } });
+});

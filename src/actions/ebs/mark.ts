@@ -3,6 +3,7 @@ import { disksOfNamespace, type Disk, type NamespaceDisks } from '../../inventor
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { currentTag } from '../../model/old-names.ts';
+import { HOLD_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
@@ -25,8 +26,6 @@ interface Seen extends NamespaceDisks {
   readonly only?: readonly string[];
 }
 
-/** What people and cleaners of unused volumes are told: this one is being recovered. Its value says by what. */
-const HOLD_TAG = 'drctl/do-not-delete';
 const BESIDE = ' beside ';
 
 /** The tag as it is on the volume, also under the name that earlier versions gave it. */
@@ -89,11 +88,11 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
       ...mind,
       because: `${count} volumes ${isHold ? 'have the' : 'have no'} do-not-delete tag${left}${doubts}`,
     };
-  const items = off.map(({ volume }) => ({
-    key: volume.id,
-    changes: [changeOf(volume, markOf(situation))],
+  const items = off.map((disk) => ({
+    key: disk.volume.id,
+    changes: [changeOf(disk.volume, markOf(situation))],
     ready: 1,
-    because: isHold ? 'nobody shall delete it' : 'its recovery is over',
+    because: `${disk.volume.id} of claim ${claimOf(disk)}: ${isHold ? 'nobody shall delete it' : 'its recovery is over'}`,
   }));
   const because = `${items.length} of ${count} volumes ${isHold ? 'lack' : 'still have'} the do-not-delete tag${left}${doubts}`;
   return { effect: 'changes', items, because, ...mind, ...(evidence.length > 0 && { evidence }) };

@@ -138,7 +138,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   if (count === 0)
     return {
       effect: 'satisfied',
-      because: `each claim of ${namespace} has a disk or a PersistentVolume, or has no snapshot`,
+      because: `no claim of ${namespace} needs a disk from a snapshot, or no snapshot is left`,
       ...lost,
     };
   if (situation.impactAt === undefined)

@@ -1,4 +1,5 @@
 import { counted } from '../../model/counted.ts';
+import { commandLine } from '../../model/quote.ts';
 import type { StandingHold, StandingHolds } from '../../operations/standing-holds.ts';
 import { columns, commandWrapped, wrapped } from './layout.ts';
 import { momentText } from './words.ts';
@@ -9,7 +10,29 @@ const SHOWN = 6;
 const COMMANDS = 12;
 
 /** What drctl holds on a target by the marks on its objects: since when, by which step and run, and what lets it go. */
-export function holdsText({ target, holds, unseen }: StandingHolds, width = 80): string {
+export function holdsText(held: StandingHolds, width = 80): string {
+  return `${taggedLines(held, width)
+    .map((line) => `${line}\n`)
+    .join('')}${stoppedText(held, width)}`;
+}
+
+/** A tag stops nothing, so it stands before what is off: on a small screen only the end is seen. */
+function taggedLines({ target, tagged, holds }: StandingHolds, width: number): string[] {
+  if (!tagged) return [];
+  if ('unseen' in tagged) return wrapped(`the do-not-delete tags cannot be seen: ${tagged.unseen}`, width, '! ', '  ');
+  if (tagged.disks.length === 0) return [];
+  const namespaces = [...new Set(tagged.disks.flatMap(({ namespace }) => namespace ?? []))].toSorted();
+  const where = namespaces.length === 0 ? '' : `, of ${namesOf(namespaces)}`;
+  const head = `TAGS  do-not-delete is on ${counted(tagged.disks.length, 'volume')}${where}.`;
+  // what starts the stopped objects again also removes the tags
+  if (holds.length > 0 || namespaces.length === 0) return wrapped(head, width);
+  const commands = namespaces
+    .slice(0, COMMANDS)
+    .map((name) => commandLine(['drctl', 'run', 'end-protection', '--target', target, '--param', `namespace=${name}`]));
+  return withHead(`${head} To remove it from those whose claims are back:`, commands, width);
+}
+
+function stoppedText({ target, holds, unseen }: StandingHolds, width: number): string {
   if (holds.length + unseen.length === 0) return '';
   const acting = holds.filter(({ acts }) => acts).length;
   const rest =

@@ -68,7 +68,7 @@ function undoneEnding(undone: Exclude<Undone, 'stopped'>, step: string, before: 
 
 /** What went wrong with an undo opens no run that had ended. */
 function asBefore(ending: Ending, before: RunState): Ending {
-  return { ...ending, ...(ending.event && { event: eventLike(before, ending.because) }) };
+  return { ...ending, ...(ending.event && { event: eventLike(before, `an undo has stopped: ${ending.because}`) }) };
 }
 
 function eventLike(before: RunState, because: string): NonNullable<Ending['event']> {

@@ -16,6 +16,7 @@ export async function endStep(
   notes: StepNotes = {},
 ): Promise<void> {
   const output = end === 'done' || end === 'satisfied' ? await outputOf(instance, context) : undefined;
+  const open = context.recorder.state.openQuestions.find(({ question }) => question.step === instance.id);
   await context.recorder.record({
     type: 'step.ended',
     step: instance.id,
@@ -30,6 +31,14 @@ export async function endStep(
     step: instance.id,
     data: { end, because, ...notes },
   });
+  // a person comes back to answer it
+  if (open)
+    context.host.tell({
+      code: 'warning',
+      level: 'warning',
+      step: instance.id,
+      data: { because: `question ${open.number} needs no answer any more: ${because}` },
+    });
 }
 
 async function outputOf(
