@@ -2,7 +2,7 @@ import type { Duplicate } from './explain.ts';
 import { listed } from './listed.ts';
 
 /**
- * Whether a finding was there before a change: the same object, in no more places and no less sure; or the same files, whose
+ * Whether a finding was there before a change: the same object, in no more places, deployed no more often and no less sure; or the same files, whose
  * objects have another name by now. A finding may stand for several objects: each of them was there.
  */
 export function wasThere(before: readonly Duplicate[]): (one: Duplicate) => boolean {
@@ -10,7 +10,9 @@ export function wasThere(before: readonly Duplicate[]): (one: Duplicate) => bool
   for (const old of before) for (const name of namesOf(old)) byObject.set(name, [...(byObject.get(name) ?? []), old]);
   const byFiles = Map.groupBy(before, filesOf);
   const isNoWorse = (old: Duplicate, one: Duplicate): boolean =>
-    old.occurrences.length >= one.occurrences.length && (old.certainty === 'duplicate' || one.certainty === 'possible');
+    old.occurrences.length >= one.occurrences.length &&
+    deployedOf(old) >= deployedOf(one) &&
+    (old.certainty === 'duplicate' || one.certainty === 'possible');
   return (one) =>
     namesOf(one).every((name) => (byObject.get(name) ?? []).some((old) => isNoWorse(old, one))) ||
     (byFiles.get(filesOf(one)) ?? []).some((old) => old.alsoAs.length >= one.alsoAs.length && isNoWorse(old, one));
@@ -25,6 +27,11 @@ export function withNewNamed(before: readonly Duplicate[]): <T extends Duplicate
     if (!old.has(head) || added.length === 0) return one;
     return { ...one, because: [`This one is old. What is new is the same for ${listed(added)}`, ...one.because] };
   };
+}
+
+/** A collision that nobody deploys does no harm yet. */
+function deployedOf({ occurrences }: Duplicate): number {
+  return occurrences.filter(({ owner }) => owner !== undefined && !owner.startsWith('kustomization ')).length;
 }
 
 function namesOf({ place, group, kind, namespace, name, alsoAs }: Duplicate): string[] {

@@ -4,7 +4,7 @@ import type { Manifest, Owner } from './manifest.ts';
 /** Gives what an Application or Kustomization deploys itself, or what an ApplicationSet makes. */
 export function belowAmong(manifests: readonly Manifest[]): (deployer: Manifest) => readonly Manifest[] {
   const deployed = Map.groupBy(manifests, ({ root, owner, madeBy }) =>
-    owner && madeBy === undefined ? keyOf(root, owner) : '',
+    owner && madeBy === undefined ? keyOf(root, owner.oneOf ?? owner) : '',
   );
   const made = Map.groupBy(manifests, ({ madeBy }) => madeBy);
   return (deployer) => [

@@ -11,6 +11,6 @@ export function isResourceSet(label: string): boolean {
 }
 
 /** The prefix of the marks by which an object tells this owner of Flux to keep it. */
-export function fluxMarksOf({ label }: Owner): string {
+export function fluxMarksOf({ label }: Pick<Owner, 'label'>): string {
   return isResourceSet(label) ? 'fluxcd.controlplane.io' : 'kustomize.toolkit.fluxcd.io';
 }

@@ -65,6 +65,8 @@ export interface Manifest extends TextSource {
   readonly isSkipped?: true;
   /** What puts it into the cluster; undefined where a person applies the file. */
   readonly owner?: Owner;
+  /** Where no Argo CD or Flux is known to deploy it: which of the two the input uses at all. */
+  readonly toolsAround?: readonly Owner['tool'][];
   /** It lies in the folder that it deploys. It has no `owner` then: somebody else has applied it first. */
   readonly deploysItself?: true;
   /** The name in the file, where the cluster gets another one. */
@@ -134,6 +136,8 @@ export interface Owner {
   readonly isLeftOut?: true;
   /** The folder, with a `/` at its end, from which it begins the deployment of a cluster: it deploys itself, or the Flux Operator makes it. */
   readonly begins?: string;
+  /** The owner as its Application has it, where this one stands for one of the folders that its path may mean. */
+  readonly oneOf?: Owner;
   /** As of a manifest. */
   readonly cluster?: string;
   /** Of `${ENVIRONMENT}` and the like in a path, as the folder has them that it stands for here. */

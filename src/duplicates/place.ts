@@ -279,7 +279,12 @@ function atHome(owner: Owner, folder: string): Owner {
 
 /** Each Application of a set reads one of the folders. Which cluster that is for, only the list tells, which is not in the input. */
 function forFolder(owner: Owner, folder: string): Owner {
-  return { ...owner, label: `${owner.label} (${folder})`, server: `that of ${owner.label} for ${folder}` };
+  return {
+    ...owner,
+    label: `${owner.label} (${folder})`,
+    server: `that of ${owner.label} for ${folder}`,
+    oneOf: owner,
+  };
 }
 
 /** Objects on their way into a cluster. */

@@ -73,8 +73,17 @@ export function isBuiltIn({ kind, group, name }: Pick<Manifest, 'kind' | 'group'
 export function prunedOf(manifest: Manifest, content: unknown, because: string, isOwnerDeleted = false): Pruned {
   const value = content ?? manifest.deploys;
   const takes = takenWith(manifest, value);
-  const guard = isBuiltIn(manifest) ? BUILT_IN : guardOf(value, manifest.owner, isOwnerDeleted);
+  const guard = isBuiltIn(manifest) ? BUILT_IN : guardAgainstAll(manifest, value, isOwnerDeleted);
   return { manifest, because, ...(takes !== undefined && { takes }), ...(guard && { guard }) };
+}
+
+/** Where the owner is not known, a mark must keep the object from each tool that the input uses. If it uses none, the mark tells which one it is. */
+function guardAgainstAll({ owner, toolsAround }: Manifest, value: unknown, isOwnerDeleted: boolean): Guard | undefined {
+  if (isManaged(owner)) return guardOf(value, owner, isOwnerDeleted);
+  const guards = (toolsAround ?? (['argocd', 'flux'] as const)).map((tool) =>
+    guardOf(value, { tool, label: '' }, isOwnerDeleted),
+  );
+  return toolsAround && guards.includes(undefined) ? undefined : guards.find((one) => one !== undefined);
 }
 
 /** One namespace of the cluster of this object. */
@@ -102,7 +111,11 @@ export function withNamespaces(all: readonly Pruned[]): Pruned[] {
  * `Prune=false` keeps it, `Prune=confirm` asks first (Argo CD 2.14); both stand on the live object (fact 56). Where the Application itself is
  * deleted, `Delete` takes the place of `Prune`, and Helm's `keep` counts too (argo-cd, `shouldBeDeleted`). A hook is never pruned (gitops-engine, `getSyncTasks`).
  */
-export function guardOf(value: unknown, owner: Owner | undefined, isOwnerDeleted = false): Guard | undefined {
+export function guardOf(
+  value: unknown,
+  owner: Pick<Owner, 'tool' | 'label'> | undefined,
+  isOwnerDeleted = false,
+): Guard | undefined {
   const metadata = isJsonObject(value) ? value['metadata'] : undefined;
   if (!isJsonObject(metadata)) return undefined;
   const { annotations, labels } = metadata;
@@ -128,7 +141,7 @@ export function syncOptionsOf(value: unknown): string[] {
  * Flux deletes nothing that says `disabled` in an annotation or a label (kustomize-controller, "Garbage collection"). A ResourceSet has a word of
  * its own for it.
  */
-function fluxGuardIn(marks: readonly unknown[], owner: Owner): Guard | undefined {
+function fluxGuardIn(marks: readonly unknown[], owner: Pick<Owner, 'label'>): Guard | undefined {
   const group = fluxMarksOf(owner);
   const isDisabled = (word: string): boolean =>
     marks.some((one) => isJsonObject(one) && textOf(one[`${group}/${word}`])?.toLowerCase() === 'disabled');

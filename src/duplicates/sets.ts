@@ -50,7 +50,7 @@ export function narrowedSets(before: readonly Manifest[], after: readonly Manife
       const [from = 0, to = 0] = [made, left].map((all) => all.get(labelOf(was))?.length);
       const isTaken =
         are.length > were.length && are.some((is) => is.owner?.label === was.owner?.label && !makesAll(was, is));
-      return isTaken || (are.length > 0 && from > 0 && (to < from || !are.some((is) => makesAll(was, is))));
+      return isTaken || (are.length > 0 && from + to > 0 && (to < from || !are.some((is) => makesAll(was, is))));
     });
   });
 }

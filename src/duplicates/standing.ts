@@ -29,11 +29,19 @@ export function standingIn(before: readonly Manifest[], after: readonly Manifest
   return {
     before: pruningAsIn(
       after,
-      before.filter((one) => isManaged(one.owner) || !wereDeployed(one)),
+      withToolsAround(before).filter((one) => isManaged(one.owner) || !wereDeployed(one)),
     ),
     after: after.filter((one) => !isLeft(one)),
     isLeftBehind: sameAsOneOf(after.filter(isLeft)),
   };
+}
+
+/** Each tool knows only its own marks, so it matters which one may deploy an object. */
+function withToolsAround(manifests: readonly Manifest[]): readonly Manifest[] {
+  const toolsAround = [...new Set(manifests.flatMap(deploymentsOf).map(({ owner }) => owner.tool))];
+  return toolsAround.length === 0
+    ? manifests
+    : manifests.map((one) => (isManaged(one.owner) ? one : { ...one, toolsAround }));
 }
 
 /** What only the old definition of an owner deploys, where a new one has taken its place and the old file is still there. */

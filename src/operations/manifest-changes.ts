@@ -11,6 +11,7 @@ import { foldersAround } from '../duplicates/layout.ts';
 import { stayersAmong, type Stayer } from '../duplicates/left-behind.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { compareIdentities, identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
+import { newlyDeployed } from '../duplicates/newly-deployed.ts';
 import {
   isInSource,
   isOfSet,
@@ -148,7 +149,10 @@ async function judgedChanges(
   for (const one of unused) for (const next of below(one)) unused.add(next);
   const broken = brokenAmong(found.removed, later);
   const isAbandoned = await abandonedIn(earlier, later);
-  const removed = found.removed.filter((one) => isPrunable(one) && !unused.has(one) && !broken.has(one));
+  const added = newlyDeployed(found.removed, standing, surroundings);
+  const removed = found.removed.filter(
+    (one) => isPrunable(one) && ![unused, broken, added].some((set) => set.has(one)),
+  );
   const applications = redirected(found.kept, surroundings);
   const leaving = [
     ...leavingObjects(applications, before, after, surroundings),

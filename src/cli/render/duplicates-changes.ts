@@ -75,7 +75,11 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
       '',
     ];
   const deleted = pruned.filter((one) => one.guard === undefined);
-  const isDeleted = (one: Manifest): boolean => deleted.some(({ manifest }) => label(manifest) === label(one));
+  const isDeleted = (one: Manifest): boolean =>
+    deleted.some(
+      ({ manifest }) =>
+        label(manifest) === label(one) || (manifest.kind === 'Namespace' && manifest.name === one.namespace),
+    );
   const handovers = handoverLines(handedOver, width, paint);
   return [
     ...handovers.slice(0, MOST_OWNERS).flatMap((lines) => [...lines, '']),

@@ -1,0 +1,103 @@
+import { expect, it } from 'vitest';
+import { notJudgedTexts } from '../../src/cli/render/duplicates-changes.ts';
+import { duplicatesText } from '../../src/cli/render/duplicates.ts';
+import { application, changesOf, commitIn, flux, folderOf, manifest, reportIn, type Files } from './folder.ts';
+
+const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
+const settings = (name: string, extra?: string) => manifest('v1', 'ConfigMap', name, 'shop', extra);
+const listing = (...names: string[]) => `resources: [${names.join(', ')}]\n`;
+
+function reportOn(before: Files, after: Files) {
+  const root = folderOf({});
+  commitIn(root, before);
+  commitIn(root, { ...before, ...after });
+  return reportIn(root, { changedSince: 'HEAD~1..HEAD' });
+}
+
+it('an old collision fails once somebody deploys it', async () => {
+  const before = {
+    'clusters/prod/sync.yaml': flux('infra', './infra'),
+    'infra/kustomization.yaml': listing('dns.yaml'),
+    'infra/dns.yaml': settings('dns'),
+    'infra/net/kustomization.yaml': listing('a.yaml', 'b.yaml'),
+    'infra/net/a.yaml': settings('pool', 'a'),
+    'infra/net/b.yaml': settings('pool', 'b'),
+  };
+  const passes = async (after: Files) => (await reportOn(before, after)).duplicates.map((one) => one.passes);
+  expect(await passes({ 'infra/kustomization.yaml': listing('dns.yaml', 'net') })).toEqual([undefined]);
+  expect(await passes({ 'infra/dns.yaml': settings('dns', 'b') })).toEqual(['old']);
+});
+
+it('a folder that two clusters begin to deploy loses only what the change takes out of it', async () => {
+  const rest = {
+    'clusters/prod/infra.yaml': flux('prod', './infra'),
+    'clusters/lab/infra.yaml': flux('lab', './infra'),
+    'infra/dns.yaml': settings('dns'),
+    'infra/db/kustomization.yaml': listing('core/ks.yaml'),
+    'infra/db/core/ks.yaml': flux('db', './db'),
+    'db/settings.yaml': settings('db'),
+  };
+  const before = { ...rest, 'db/claim.yaml': claim, 'infra/kustomization.yaml': listing('dns.yaml') };
+  const wired = { 'infra/kustomization.yaml': listing('dns.yaml', 'db') };
+  expect(await changesOf(before, { ...before, ...wired })).toEqual([]);
+  expect(await changesOf(before, { ...rest, ...wired })).toEqual(['deletes PersistentVolumeClaim data']);
+});
+
+const [ARGO, FLUX] = ['argocd.argoproj.io/sync-options: "Prune=false"', 'kustomize.toolkit.fluxcd.io/prune: disabled'];
+const DEPLOYERS: Readonly<Record<string, string>> = {
+  flux: flux('apps', './unknown').replace('GitRepository', 'OCIRepository'),
+  argocd: application('apps', 'unknown'),
+};
+
+it.each([
+  [['flux'], [FLUX], true],
+  [['flux'], [ARGO], false],
+  [['argocd'], [ARGO], true],
+  [['argocd'], [FLUX], false],
+  [['argocd', 'flux'], [ARGO], false],
+  [['argocd', 'flux'], [ARGO, FLUX], true],
+  [[], [FLUX], true],
+])('beside %j, the marks %j keep a claim whose owner is not known: %j', async (tools, marks, isKept) => {
+  const before = {
+    ...Object.fromEntries(tools.map((tool) => [`boot/${tool}.yaml`, DEPLOYERS[tool] ?? ''])),
+    'apps/all.yaml': `${claim}  annotations: {${marks.join(', ')}}\n---\n${settings('a')}`,
+  };
+  const { changes } = await reportOn(before, { 'apps/all.yaml': settings('a') });
+  expect(changes?.pruned.map(({ guard }) => guard !== undefined)).toEqual([isKept]);
+});
+
+it('a set whose names and folders only its clusters know is not judged, and deletes nothing for sure', async () => {
+  const set = (name: string) => `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: addons, namespace: argocd}
+spec:
+  generators: [{clusters: {}}]
+  template:
+    metadata: {name: '${name}'}
+    spec:
+      destination: {namespace: argocd, name: '{{name}}'}
+      source: {repoURL: '{{metadata.annotations.repo}}', path: '{{metadata.annotations.base}}{{metadata.annotations.path}}'}
+`;
+  const before = {
+    'boot/set.yaml': set('addons'),
+    'addons/web.yaml': application('web', 'web'),
+    'web/claim.yaml': claim,
+  };
+  const { changes } = await reportOn(before, { 'boot/set.yaml': set('addons-{{name}}') });
+  expect(changes?.pruned).toEqual([]);
+  expect(changes && notJudgedTexts(changes).join()).toContain('ApplicationSet argocd/addons');
+});
+
+it('a renamed object does not stay behind in a Namespace that is deleted', async () => {
+  const files = (name: string, folder: string) => ({
+    'root.yaml': application('root', 'apps'),
+    'apps/web.yaml': application(name, folder),
+    [`${folder}/all.yaml`]: `${manifest('v1', 'Namespace', name)}---\n${manifest('v1', 'ConfigMap', 'page', name)}`,
+    'web/other.yaml': settings('other'),
+  });
+  const root = folderOf({});
+  commitIn(root, files('old', 'web'));
+  commitIn(root, files('new', 'web/manifests'));
+  const text = duplicatesText(await reportIn(root, { changedSince: 'HEAD~1..HEAD' }), { width: 200, colour: false });
+  expect(text).toContain('is now ConfigMap new/page. The first one is deleted');
+});
