@@ -143,10 +143,7 @@ async function judgedChanges(
     isDeployed(one) || (one.unrendered !== undefined && hasPlainName(one) && isInstalled(one.unrendered.folder));
   const found = compareIdentities(before.manifests, after.manifests, surroundings);
   const moved = found.moved.filter((one) => isPrunable(one.before));
-  // an owner in an archive was in no cluster, and neither was what only it deployed
-  const below = belowAmong(before.manifests);
-  const unused = new Set(found.removed.filter((one) => !isPrunable(one) && isPutAway(one)));
-  for (const one of unused) for (const next of below(one)) unused.add(next);
+  const unused = archivedAmong(found.removed, before.manifests, isPrunable);
   const broken = brokenAmong(found.removed, later);
   const isAbandoned = await abandonedIn(earlier, later);
   const added = newlyDeployed(found.removed, standing, surroundings);
@@ -212,6 +209,18 @@ async function judgedChanges(
       new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
     ),
   };
+}
+
+/** An owner in an archive was in no cluster, and neither was what only it deployed. */
+function archivedAmong(
+  removed: readonly Manifest[],
+  all: readonly Manifest[],
+  isPrunable: (one: Manifest) => boolean,
+): Set<Manifest> {
+  const below = belowAmong(all);
+  const unused = new Set(removed.filter((one) => !isPrunable(one) && isPutAway(one)));
+  for (const one of unused) for (const next of below(one)) unused.add(next);
+  return unused;
 }
 
 function handedOverOf(one: Handover, value: unknown, stuck: ReadonlySet<string>): HandedOver {
