@@ -13,7 +13,8 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
 /** They may be of members that a set had once, or of some that it should have and nobody has started. */
 function withoutPod(claims: readonly ClaimFacts[], { mounted }: Indexed): string {
   const idle = claims.filter(({ name }) => !mounted.has(name)).map(({ name }) => name);
-  if (idle.length === 0 || idle.length === claims.length) return '';
+  if (idle.length === 0) return '';
+  if (idle.length === claims.length) return `; no pod uses ${idle.length === 1 ? 'it' : 'them'}`;
   return `; no pod uses ${idle.slice(0, 3).join(', ')}${idle.length > 3 ? ` and ${idle.length - 3} more` : ''}`;
 }
 

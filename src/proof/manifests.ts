@@ -1,4 +1,4 @@
-import { isOfDatabase } from '../inventory/custom-kinds.ts';
+import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
 import { type DumpedClaim, dumpedClaimsIn } from '../inventory/dumped-claims.ts';
 import { fieldOf, numberAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
@@ -48,7 +48,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     unread,
     meant: objects.filter(isWorkload).map(meantBy),
     databases: objects
-      .filter((one) => isOfDatabase(one.apiVersion, one.kind) || isBareSet(one))
+      .filter((one) => isOfDatabase(one.apiVersion, one.kind) || asksForStorage(one) || isBareSet(one))
       .map((one) => ({ ...meantBy(one), wantsPods: wantsPods(one), keepsData: keepsData(one) })),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
@@ -57,6 +57,14 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     claimNames: new Set([...specs.matchAll(/"claimName":"([^"]+)"/g)].map(([, name = '']) => name)),
   };
 }
+
+/** A group that is known as harmless may have such a kind all the same: a Prometheus, a Loki, a Tempo. */
+function asksForStorage({ apiVersion, kind, spec }: KubeObject): boolean {
+  const asks = STORAGE_FIELDS.some((field) => fieldOf(spec, field) !== undefined);
+  return asks && isCustom(apiVersion, kind) && !ORDERS.test(kind);
+}
+
+const STORAGE_FIELDS = ['storage', 'persistence', 'volumeClaimTemplate', 'volumeClaimTemplates'];
 
 /** One that a Deployment owns is judged with that. */
 function isBareSet({ kind, metadata }: KubeObject): boolean {
