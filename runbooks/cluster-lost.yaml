@@ -73,6 +73,13 @@ phases:
     title: Put claims on their old disks
     objective: 2h
     steps:
+      - id: detach
+        title: Detach the disks from machines that are off
+        uses: ebs/detach
+        when: params.ebs
+        forEach: params.namespaces
+        timeout: 10m
+        with: { namespace: '${{ each.key }}' }
       - id: restore
         title: Make volumes from snapshots, where nothing else is left
         uses: ebs/restore

@@ -4,6 +4,7 @@ import { argocdFreeze } from './argocd/freeze.ts';
 import { argocdProtect } from './argocd/protect.ts';
 import { argocdSync } from './argocd/sync.ts';
 import { argocdUnfreeze } from './argocd/unfreeze.ts';
+import { ebsDetach } from './ebs/detach.ts';
 import { ebsMark } from './ebs/mark.ts';
 import { ebsNoteClaim } from './ebs/note-claim.ts';
 import { ebsRestore } from './ebs/restore.ts';
@@ -37,6 +38,7 @@ export const ACTIONS: readonly Action<ReadWorld>[] = [
   argocdProtect,
   argocdSync,
   argocdUnfreeze,
+  ebsDetach,
   ebsMark,
   ebsNoteClaim,
   ebsRestore,

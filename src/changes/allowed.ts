@@ -51,6 +51,7 @@ function lossOf(kind: ChangeKindName, change: Change): DrctlError | undefined {
     case 'kube/scale':
     case 'ec2/create-snapshot':
     case 'ec2/create-volume':
+    case 'ec2/detach':
     case 'human/task':
       return undefined;
     case 'ec2/tag':

@@ -45,6 +45,7 @@ export const BODIES = {
     tags,
     token: z.string().min(1).max(64),
   }),
+  'ec2/detach': z.strictObject({ volumeId: z.string().regex(/^vol-/), instance: z.string().regex(/^i-/) }),
   'ec2/tag': z.strictObject({ set: tags, remove: tags }),
   'http/request': z.strictObject({
     method: z.enum(['POST', 'PUT', 'PATCH']),

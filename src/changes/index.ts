@@ -3,6 +3,7 @@ import type { ChangeKind } from '../ports/change-kind.ts';
 import type { KubeWrite } from '../ports/read-world.ts';
 import { ec2CreateSnapshot } from './ec2-create-snapshot.ts';
 import { ec2CreateVolume } from './ec2-create-volume.ts';
+import { ec2Detach } from './ec2-detach.ts';
 import { ec2Tag } from './ec2-tag.ts';
 import { valueAt } from './fields.ts';
 import { httpRequest } from './http-request.ts';
@@ -25,6 +26,7 @@ export const CHANGE_KINDS: readonly ChangeKind[] = [
   kubeExec,
   ec2CreateSnapshot,
   ec2CreateVolume,
+  ec2Detach,
   ec2Tag,
   httpRequest,
   shellCommand,
@@ -44,6 +46,7 @@ export { applyObject } from './kube-apply.ts';
 export { askPerson } from './human-task.ts';
 export { CHANGE_TAG, snapshotVolume } from './ec2-create-snapshot.ts';
 export { volumeFromSnapshot } from './ec2-create-volume.ts';
+export { detachVolume, isOff } from './ec2-detach.ts';
 export { createObject } from './kube-create.ts';
 export { deleteObject } from './kube-delete.ts';
 export { patchObject } from './kube-patch.ts';

@@ -20,6 +20,8 @@ export interface ExpectedClaim {
   readonly wasOn?: string;
   /** Where two volumes answer to the claim: the one that a person chose, as EC2 id, handle or PV name. */
   readonly chosen?: string;
+  /** Its earlier name, with the namespace, by which that volume was chosen. */
+  readonly from?: string;
 }
 
 /**

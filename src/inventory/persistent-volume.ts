@@ -37,6 +37,8 @@ export interface PvFacts {
   readonly finalizers: readonly string[];
   /** Of a claim that drctl deletes and makes again on this volume. */
   readonly claimMarks?: ClaimMarks;
+  /** The claim, with its namespace, from which `from` of `pv/rebind` has taken it. */
+  readonly movedFrom?: string;
   /** What the annotation of that name says, where it is there. */
   readonly boundByController?: string;
   /** Its manifest does not say Retain, or nobody can tell, and somebody applies it again. */
@@ -50,6 +52,11 @@ export interface ClaimMarks {
 
 /** The annotation of a volume that holds them, as JSON. */
 export const CLAIM_MARKS = 'drctl/claim-marks';
+
+export const MOVED_FROM = 'drctl/moved-from';
+
+/** Stands before the earlier name of a claim, where that is given in the place of a volume. */
+export const OF_CLAIM = 'the volume of claim ';
 
 export interface ClaimRefFacts {
   readonly namespace: string;
@@ -72,6 +79,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
   const nodeTerms = listAt(pv, 'spec', 'nodeAffinity', 'required', 'nodeSelectorTerms');
   const optional = {
     ...source,
+    movedFrom: pv.metadata.annotations?.[MOVED_FROM],
     unsaidZone: isEbs(source.driver ?? '') ? unsaidZoneIn(pv) : undefined,
     zone: zoneOf(pv),
     node: affinityOf(pv, [HOST_KEY]),

@@ -64,12 +64,13 @@ export function attachmentProblems(own: OwnVolume, survey: Survey): Problem[] {
   return [...dead, ...foreignAttachments(own, survey.nodes)];
 }
 
-function foreignAttachments({ pv, cloud }: OwnVolume, nodes: readonly NodeFacts[]): Problem[] {
-  const ours = new Set(nodes.flatMap(({ instance }) => instance ?? []));
-  return (cloud?.attachments ?? [])
-    .filter(({ instance, state }) => state !== 'detached' && !ours.has(instance))
-    .map(({ instance, state }) => ({
-      code: 'attached-elsewhere',
-      text: `EC2 volume ${cloud?.id ?? '?'} of ${pv.name} is ${state} to ${instance}, which is no node of this cluster`,
-    }));
+/** Without a VolumeAttachment, Kubernetes does not know that a node holds the disk, and never detaches it. */
+function foreignAttachments({ pv, cloud, attachments }: OwnVolume, nodes: readonly NodeFacts[]): Problem[] {
+  return (cloud?.attachments ?? []).flatMap(({ instance, state }): Problem[] => {
+    const node = nodes.find((one) => one.instance === instance);
+    if (state === 'detached' || node?.ready || attachments.some((one) => one.node === node?.name)) return [];
+    const which = node ? `the machine of node ${node.name}, which is not Ready` : 'which is no node of this cluster';
+    const text = `EC2 volume ${cloud?.id ?? '?'} of ${pv.name} is ${state} to ${instance}, ${which}`;
+    return [{ code: 'attached-elsewhere', text }];
+  });
 }

@@ -190,6 +190,7 @@ function ownerProblems(claim: ExpectedClaim, { cloud, pv }: Candidate, id: strin
   // a person has named it, out of the claim's own namespace: the claim had another name before
   if (claim.chosen !== undefined && cloud?.madeFor.namespace === claim.namespace) return [];
   if (cloud?.madeFor.namespace === claim.namespace && cloud.madeFor.name === claim.name) return [];
+  if (claim.from === `${cloud?.madeFor.namespace ?? ''}/${cloud?.madeFor.name ?? ''}`) return [];
   return (['namespace', 'name', 'pv'] as const).flatMap((key) => {
     const tag = key !== 'pv' && cloud?.tags[MOVED_TAGS[key]] !== undefined ? MOVED_TAGS[key] : OWNER_TAGS[key];
     const recorded = cloud?.tags[tag];

@@ -72,6 +72,7 @@ export type CloudWrite =
       readonly description: string;
       readonly tags: Readonly<Record<string, string>>;
     }
+  | { readonly action: 'DetachVolume'; readonly volumeId: string; readonly instance: string }
   | {
       readonly action: 'CreateTags';
       readonly resources: readonly string[];

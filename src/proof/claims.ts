@@ -1,6 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
-import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
+import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isPicked } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
@@ -92,8 +92,9 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   return ofAnotherLife(claim, pv, at) ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
 }
 
-/** A choice names a PersistentVolume, its disk, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */
+/** A choice names a PersistentVolume, its disk, its earlier claim, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */
 function namesAnother(choice: string, pv: PvFacts, { pvs, disks }: Indexed): boolean {
+  if (choice.startsWith(OF_CLAIM)) return choice !== `${OF_CLAIM}${pv.movedFrom ?? ''}`;
   const id = ec2VolumeIdOf(pv.handle);
   if ([pv.name, pv.handle, id, disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
   const named = pvs.get(choice) ?? [...pvs.values()].find(({ handle }) => handle === choice);

@@ -1,5 +1,5 @@
 import type { Json } from '../../src/model/json.ts';
-import { createVolume } from '../../src/sandbox/ec2/volumes.ts';
+import { attachVolume, createVolume } from '../../src/sandbox/ec2/volumes.ts';
 import type { Sandbox } from '../../src/sandbox/sandbox.ts';
 import type { KubeObject, ResourceName } from '../../src/sandbox/types.ts';
 
@@ -71,6 +71,15 @@ export async function layReleased(sandbox: Sandbox, count: number): Promise<void
   await until(async () => !(await api.list(core('namespaces'))).items.some(({ metadata }) => metadata.name === 'shop'));
   await allVolumes(sandbox, 'Released');
   await layNamespace(sandbox);
+}
+
+/** All disks hang on a machine that is no node. */
+export function layStoppedMachine({ cloud }: Sandbox): void {
+  const id = 'i-0000000000000dead';
+  const machine = { id, zone: ZONE, type: 'm7i.large', privateDnsName: 'old', launchedAt: 0, tags: {} };
+  cloud.state.instances[id] = { ...machine, state: 'stopped' };
+  for (const [index, volume] of Object.keys(cloud.state.volumes).entries())
+    attachVolume(cloud, volume, id, `/dev/xvd${String.fromCodePoint(98 + index)}`);
 }
 
 const LONG_AGO = '2023-01-01T00:00:00Z';

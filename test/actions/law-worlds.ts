@@ -9,6 +9,7 @@ import {
   layNamespace,
   layBound,
   layReleased,
+  layStoppedMachine,
   IMPACT,
   layNewClaims,
   layStopped,
@@ -111,6 +112,24 @@ export const LAW_WORLDS: readonly LawWorld[] = [
       await api.patch(core('persistentvolumes'), 'pv-0', undefined, 'merge', { spec: { claimRef: { name: 'files' } } });
       await api.create(core('persistentvolumeclaims'), claimOf('files', 'pv-0'));
       await allVolumes(sandbox, 'Bound');
+    },
+  },
+  {
+    action: 'ebs/detach',
+    name: 'disks on a machine that is stopped',
+    input: { namespace: 'shop' },
+    async lay(sandbox) {
+      await layReleased(sandbox, 2);
+      layStoppedMachine(sandbox);
+    },
+  },
+  {
+    action: 'pv/rebind',
+    name: 'claims that had other names, in another namespace',
+    input: { namespace: 'store', claims: ['a', 'b'], from: { a: 'shop/data-kafka-1', b: 'shop/data-kafka-0' } },
+    async lay(sandbox) {
+      await layReleased(sandbox, 2);
+      await layNamespace(sandbox, 'store');
     },
   },
   {

@@ -12,6 +12,8 @@ export interface Still {
   objects?: readonly KubeObject[];
   volumes?: readonly Ec2Volume[];
   snapshots?: readonly Ec2Snapshot[];
+  /** The state of each machine, by its id. */
+  machines?: Readonly<Record<string, string>>;
   files?: readonly SourceFile[];
   /** The target names no AWS endpoint. */
   noCloud?: boolean;
@@ -105,13 +107,16 @@ function matches(object: KubeObject, selector: string | undefined): boolean {
   return object.metadata.labels?.[key ?? ''] === value;
 }
 
-function cloudOf({ volumes = [], snapshots = [] }: Still): ReadWorld['cloud'] {
+function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWorld['cloud'] {
   const disks = volumes.map((one) => ({ ...one, ...notedIn(one.tags) }));
   const copies = snapshots.map((one) => ({ ...one, ...notedIn(one.tags) }));
   return {
     volumes: (filter) => Promise.resolve(disks.filter((one) => isAsked(one, one.snapshotId, filter))),
     snapshots: (filter) => Promise.resolve(copies.filter((one) => isAsked(one, one.volumeId, filter))),
-    instances: () => Promise.resolve([]),
+    instances: (ids) =>
+      Promise.resolve(
+        Object.entries(machines).flatMap(([id, state]) => (ids.includes(id) ? [{ id, state, zone: '' }] : [])),
+      ),
     permitted: () => Promise.resolve({ allowed: true, reason: '' }),
   };
 }

@@ -1,7 +1,6 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
-import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { laterCopies } from '../../inventory/later-life.ts';
@@ -30,6 +29,7 @@ import {
 import { diskReads } from './disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import { STEP_TAG } from './snapshot.ts';
+import { untaggedReads, untaggedSnapshots } from './untagged-snapshots.ts';
 import { zoneFor } from './zones.ts';
 
 interface Seen {
@@ -55,6 +55,7 @@ export const ebsRestore = defineAction<ReadWorld, Wanted, Seen>({
   touches: ({ namespace }) => [
     { endpoint: 'aws', verbs: ['CreateVolume', 'CreateTags'], kinds: ['Volume', 'Snapshot'], worst: 'safe' },
     ...diskReads(namespace),
+    ...untaggedReads(namespace),
   ],
   manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
@@ -77,29 +78,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   );
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
-  const dumped = seen.cloud ? await ofDumpedDisks(given.namespace, objects, world) : [];
+  const untagged = seen.cloud ? await untaggedSnapshots(given.namespace, expected, objects, world, situation) : [];
   const all = [
-    ...snapshots,
-    ...dumped.filter(({ snapshot }) => !snapshots.some((one) => one.snapshot.id === snapshot.id)),
+    ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
+    ...untagged,
   ];
   return { survey: seen, expected, snapshots: all, moved: await perhapsMoved(tagged, world, situation), objects: here };
-}
-
-/** A PersistentVolume of the manifests says which disk a claim had. So snapshots of that disk are the claim's, also without a tag. */
-async function ofDumpedDisks(
-  namespace: string,
-  objects: readonly KubeObject[],
-  { cloud }: ReadWorld,
-): Promise<OwnedSnapshot[]> {
-  const dumped = dumpedClaimsIn(objects).filter((one) => one.namespace === namespace);
-  const claims = new Map(dumped.flatMap(({ disk, name }) => (disk === undefined ? [] : [[disk, name] as const])));
-  const found = claims.size === 0 ? [] : await cloud.snapshots({ from: [...claims.keys()] });
-  return found
-    .filter(({ madeFor }) => madeFor.name === undefined)
-    .map((one) => ({
-      snapshot: { ...one, madeFor: { namespace, name: claims.get(one.volumeId) ?? '' } },
-      owner: { is: 'target' },
-    }));
 }
 
 /** By the name of its claim: each disk of before the disaster. */

@@ -150,7 +150,12 @@ async function disksById(all: readonly string[], world: ReadWorld, only?: readon
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const { disks, gone, drivers, snapshots } = seen;
-  const doubts = doubtsOf(disks, 'cluster unknown, snapshotted all the same');
+  // what a restore made meanwhile came out of a snapshot
+  const isWanted = ({ volume }: Disk): boolean => given.volumes !== undefined || !isRestored(volume, situation);
+  const doubts = doubtsOf(
+    disks.filter((one) => one.owner.is === 'other' || isWanted(one)),
+    'cluster unknown, snapshotted all the same',
+  );
   const near = disks.filter(({ owner }) => owner.is !== 'other');
   if (near.length + gone.length === 0 && seen.left.length > 0)
     return {
@@ -160,8 +165,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (near.length + gone.length === 0)
     return withoutDisks(given.namespace ?? '', drivers, doubts, doubtsEvidence(disks));
   const evidence = [evidenceOf({ ...seen, disks: near }), ...doubtsEvidence(disks)];
-  // what a restore made meanwhile came out of a snapshot
-  const wanted = near.filter(({ volume }) => given.volumes !== undefined || !isRestored(volume, situation));
+  const wanted = near.filter(isWanted);
   const taken = new Set(snapshots.flatMap((one) => (counts(one, given, seen, situation) ? one.volumeId : [])));
   const missing = wanted.filter(({ volume }) => !taken.has(volume.id));
   const lost = gone.length === 0 ? '' : `EC2 volume ${gone.join(', ')} does not exist`;

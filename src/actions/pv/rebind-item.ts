@@ -6,6 +6,7 @@ import type { ClaimMarks, PvFacts } from '../../inventory/persistent-volume.ts';
 import type { Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
 import { dropMarks, giveMarks, lostMarks, marksOf, noteMarks } from './claim-marks.ts';
+import { noteMove } from './moved-claims.ts';
 import { deleteNewClaim } from './new-claim-changes.ts';
 import { adoptClaim, confirmPv, isNudged, makeClaim, nudgeClaim, releasePv, sayZone } from './rebind-changes.ts';
 import { retainPv } from './retain-change.ts';
@@ -37,6 +38,7 @@ export function rebindItem(match: Match, around: ClaimContext): Item | undefined
   const marks = marksBetween(match);
   const first = [
     ...placed,
+    ...noteMove(claim, own.pv, around.situation),
     ...keepChosen(match, around),
     ...keepMarks(match, marks, around),
     ...keepNewVolume(match, around),

@@ -28,6 +28,8 @@ import {
   type Members,
   type Workloads,
 } from './new-claims.ts';
+import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
+import { earlierNames, type Moved, withEarlierVolumes } from './moved-claims.ts';
 import { adoptedOf, askPrimary, primaryEvidence, primaryText, tooLate, withRoles } from './primaries.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
@@ -41,6 +43,12 @@ const input = z
     choose: wantedInput.shape.choose.describe(
       'Where two volumes answer to one claim: the claim and the one that is right (EC2 id, handle or PV name). Where nobody can tell which member of a database was its primary: the database and that member',
     ),
+    from: z
+      .record(z.string(), z.string().regex(/^(?:[^/]+\/)?[^/]+$/))
+      .optional()
+      .describe(
+        'Claims that had another name or namespace: each gets the volume of that claim, once it is deleted: {files: old-shop/uploads}',
+      ),
     newClaims: z
       .enum(['ask', 'replace'])
       .default('ask')
@@ -62,6 +70,7 @@ interface Seen {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
   readonly namespace?: NamespaceFacts;
+  readonly unclear?: Moved['unclear'];
   /** All claims of the step, in order, also when only some were looked at. */
   readonly all: readonly ExpectedClaim[];
   /** The manifests have objects of the namespace: they were not read from a wrong directory. */
@@ -111,8 +120,12 @@ export const pvRebind = defineAction<ReadWorld, Input, Seen>({
     ...proofReads(namespace),
   ],
   recovers: ({ namespace }) => namespace,
-  chooses: ({ namespace, choose = {} }) =>
-    Object.fromEntries(Object.entries(choose).map(([claim, volume]) => [`${namespace}/${claim}`, volume])),
+  chooses({ namespace, choose = {}, from }) {
+    const moved = [...earlierNames(namespace, from)].map(([claim, was]) => [claim, `${OF_CLAIM}${was}`] as const);
+    return Object.fromEntries(
+      [...moved, ...Object.entries(choose)].map(([claim, volume]) => [`${namespace}/${claim}`, volume]),
+    );
+  },
   manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan,
@@ -120,12 +133,14 @@ export const pvRebind = defineAction<ReadWorld, Input, Seen>({
 
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const { endpoint, cluster } = situation;
-  const {
-    claims: all,
-    databases,
-    objects,
-  } = await wantedClaims(given, world, situation, (databases) =>
+  const { claims, databases, objects } = await wantedClaims(given, world, situation, (databases) =>
     awaitedIn(given.namespace, databases, world.kube(endpoint), situation),
+  );
+  const { claims: all, unclear } = await withEarlierVolumes(
+    claims,
+    earlierNames(given.namespace, given.from),
+    world,
+    situation,
   );
   const expected = only ? all.filter(({ name }) => only.includes(name)) : all;
   const [seen, namespace, workloads] = await Promise.all([
@@ -148,6 +163,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   return {
     survey: seen,
     expected,
+    ...(unclear && { unclear }),
     isDescribed: objects.some((object) => namespaceOf(object) === given.namespace),
     all,
     databases,
@@ -172,6 +188,7 @@ function namespaceFactsOf(namespace: KubeObject): NamespaceFacts {
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey, expected, namespace } = seen;
   if (expected.length === 0) return withoutClaims(given, seen);
+  if (seen.unclear) return seen.unclear;
   const unheard = unheardChoices(given.namespace, seen, situation);
   if (unheard.length > 0)
     return {

@@ -1,4 +1,4 @@
-import type { Candidate, ProblemCode } from '../../inventory/candidate.ts';
+import { type Candidate, isNamed, type ProblemCode } from '../../inventory/candidate.ts';
 import { isWaiting } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
@@ -148,6 +148,13 @@ function zoneKeyOf(pv: PvFacts | undefined): string {
 export function unblockLines(match: Match): readonly string[] {
   const [first] = match.problems;
   if (!first) return [];
+  const { claim, candidates } = match;
+  // the other lines would offer a volume that the person has just decided against
+  if (claim.chosen?.startsWith('snap-') && !candidates.some((one) => isNamed(one, claim.chosen)))
+    return [
+      `see whether it is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
+      'only a step with ebs/restore makes a disk of it. If this runbook has none, end this run (drctl abort), and give the same --choose to the runbook cluster-lost',
+    ];
   const lines = first.next ?? NEXT[first.code](match);
   const deletes = first.code !== 'volume-gone' && lines.some((line) => /\bdelete\b|replace --force/.test(line));
   return deletes ? [...keepLines(match), ...lines] : lines;

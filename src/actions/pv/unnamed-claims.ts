@@ -40,12 +40,19 @@ export function unheardChoices(namespace: string, { all, databases, survey }: Na
   return Object.keys(choicesIn(namespace, choices)).filter((name) => !known.has(name));
 }
 
+/** So many still make a command that a person can read. */
+const CHOICES = 12;
+
 /** A database's operator makes its claims by itself: no manifest names them, but their volumes do. */
 export function waitingText({ volumes }: Survey): string {
-  const names = [...new Set(volumes.flatMap(({ claim, phase }) => (claim && phase !== 'Bound' ? claim.name : [])))];
-  return names.length === 0
-    ? 'name them in the step ("claims" or "statefulSets")'
-    : `volumes wait for these: name them in the step: claims: [${names.toSorted().join(', ')}]`;
+  const waiting = volumes.flatMap(({ name, claim, phase }) => (claim && phase !== 'Bound' ? [{ name, claim }] : []));
+  const names = [...new Set(waiting.map(({ claim }) => claim.name))];
+  if (names.length === 0) return 'name them in the step ("claims" or "statefulSets")';
+  // of two volumes for one claim, a command that is copied must not choose one
+  if (names.length < waiting.length || names.length > CHOICES)
+    return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;
+  const choices = waiting.map(({ name, claim }) => `--choose ${claim.namespace}/${claim.name}=${name}`);
+  return `volumes wait for claims that no manifest has. To bring them back: ${choices.toSorted().join(' ')}`;
 }
 
 /** Claims that a program had made, or members that Git no longer has: their volumes wait, and the step leaves them where they are. */

@@ -37,6 +37,13 @@ export async function commandOf(ec2: EC2Client, write: CloudWrite, DryRun: boole
       );
       return { volumeId: made.VolumeId ?? '', state: made.State ?? '' };
     }
+    case 'DetachVolume': {
+      // never with Force, and only from the machine that was looked at
+      const made = await ec2.send(
+        new sdk.DetachVolumeCommand({ VolumeId: write.volumeId, InstanceId: write.instance, DryRun }),
+      );
+      return { volumeId: write.volumeId, state: made.State ?? '' };
+    }
     case 'CreateTags':
       await ec2.send(new sdk.CreateTagsCommand({ Resources: [...write.resources], Tags: tagsOf(write.tags), DryRun }));
       return { tagged: write.resources };

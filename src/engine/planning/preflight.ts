@@ -172,7 +172,7 @@ function subjectOf(permission: Permission): string {
   if (permission.endpoint !== 'aws') return permission.access.name ?? '';
   const { write } = permission;
   if (write.action === 'CreateVolume') return write.snapshotId;
-  return write.action === 'CreateSnapshot' ? write.volumeId : write.resources.join('+');
+  return 'volumeId' in write ? write.volumeId : write.resources.join('+');
 }
 
 /** The verbs that a Change needs: what an envelope is compared with. */

@@ -1,0 +1,85 @@
+import { z } from 'zod';
+import { detachVolume, isOff } from '../../changes/index.ts';
+import { disksOfNamespace } from '../../inventory/disks.ts';
+import { defineAction, type Planned, type Situation } from '../../model/action.ts';
+import type { Item } from '../../model/change.ts';
+import { counted } from '../../model/counted.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
+import { diskReads } from './disks.ts';
+
+const input = z.strictObject({
+  namespace: z.string().min(1).describe('The volumes of its PersistentVolumes, and those made for its claims'),
+});
+
+type Input = z.infer<typeof input>;
+
+/** A disk on a machine that is off. */
+interface Hanging {
+  readonly volume: string;
+  readonly instance: string;
+  /** Of the machine. */
+  readonly state: string;
+  readonly isDetaching: boolean;
+}
+
+/**
+ * A machine that was stopped keeps its disks, and no other one can attach them (fact 15). Only disks that are surely this cluster's are
+ * detached, and only from machines that EC2 calls stopped or terminated. Of all others `pv/rebind` says what to do.
+ */
+export const ebsDetach = defineAction<ReadWorld, Input, readonly Hanging[]>({
+  name: 'ebs/detach',
+  summary: 'Detach volumes from machines that are stopped or terminated',
+  kind: 'converge',
+  input,
+  touches: ({ namespace }) => [
+    { endpoint: 'aws', verbs: ['DetachVolume'], kinds: ['Volume'], worst: 'disruptive' },
+    ...diskReads(namespace),
+  ],
+  observe,
+  plan,
+});
+
+async function observe(
+  { namespace }: Input,
+  world: ReadWorld,
+  situation: Situation,
+  only?: readonly string[],
+): Promise<Hanging[]> {
+  const { disks } = await disksOfNamespace(namespace, world, situation);
+  const attached = disks
+    .filter(({ owner }) => owner.is === 'target')
+    .flatMap(({ volume }) => volume.attachments.map((one) => ({ ...one, volume: volume.id })))
+    .filter((one) => one.state !== 'detached' && (only?.includes(keyOf(one)) ?? true));
+  if (attached.length === 0) return [];
+  const machines = await world.cloud.instances([...new Set(attached.map(({ instance }) => instance))]);
+  const off = new Map(machines.filter(isOff).map(({ id, state }) => [id, state]));
+  return attached.flatMap(({ volume, instance, state: attachment }) => {
+    const state = off.get(instance);
+    return state === undefined ? [] : [{ volume, instance, state, isDetaching: attachment === 'detaching' }];
+  });
+}
+
+/** With Multi-Attach one disk is on several machines. */
+function keyOf({ volume, instance }: Pick<Hanging, 'volume' | 'instance'>): string {
+  return `${volume} ${instance}`;
+}
+
+function plan({ namespace }: Input, hanging: readonly Hanging[]): Planned {
+  if (hanging.length === 0)
+    return { effect: 'satisfied', because: `no disk that is surely of ${namespace} here is on a machine that is off` };
+  const disks = `${counted(hanging.length, 'disk')} of ${namespace}`;
+  const wrong = `${disks} ${hanging.length === 1 ? 'is on a machine that is' : 'are on machines that are'} off`;
+  return { effect: 'changes', items: hanging.map(itemOf), because: wrong, wrong };
+}
+
+function itemOf(one: Hanging): Item {
+  const { volume, instance, state } = one;
+  return one.isDetaching
+    ? { key: keyOf(one), changes: [], ready: 0, because: `waits for EC2 to detach ${volume}` }
+    : {
+        key: keyOf(one),
+        changes: [detachVolume(volume, instance)],
+        ready: 1,
+        because: `${volume} is on ${instance}, which is ${state}`,
+      };
+}

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { detachVolume, ec2Detach } from '../../../src/changes/ec2-detach.ts';
+import { ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { type Still, stillWorld } from '../../inventory/still-world.ts';
+import { blockedBecause, changesIn, planIn } from '../planning.ts';
+
+const disk = (state = 'attached') => ec2VolumeFor('vol-0', 'db', { attachments: [{ instance: 'i-1', state }] });
+const world = (state?: string, more: Still = {}): Still => ({
+  objects: [pvObject({ claim: 'shop/db', handle: 'vol-0' })],
+  volumes: [disk()],
+  machines: state === undefined ? {} : { 'i-1': state },
+  ...more,
+});
+const plan = (still: Still) => planIn(ebsDetach, { namespace: 'shop' }, still);
+const guard = (still: Still) => ec2Detach.guard?.(detachVolume('vol-0', 'i-1'), stillWorld(still));
+
+it.each(['stopped', 'terminated'])('takes a disk from a machine that is %s', async (state) => {
+  expect(changesIn(await plan(world(state)))).toEqual([detachVolume('vol-0', 'i-1')]);
+});
+
+it.each(['running', 'pending', 'stopping', 'shutting-down', undefined])(
+  'takes none from one that is %s, also if that is so only since the plan',
+  async (state) => {
+    expect((await plan(world(state))).effect).toBe('satisfied');
+    expect(await guard(world(state))).not.toEqual(await guard(world('stopped')));
+  },
+);
+
+it('leaves a disk alone of which nobody can tell the cluster, and waits for one that is on its way', async () => {
+  expect((await plan(world('stopped', { objects: [] }))).effect).toBe('satisfied');
+  expect(await plan(world('stopped', { volumes: [disk('detaching')] }))).toMatchObject({ items: [{ changes: [] }] });
+});
+
+it('pv/rebind names a node that is not Ready and holds the disk, where Kubernetes does not know that', async () => {
+  const dead = { ...nodeObject(), metadata: { name: 'dead' }, spec: { providerID: 'aws:///a/i-1' }, status: {} };
+  const objects = [nodeObject(), dead, pvObject({ claim: 'shop/db', handle: 'vol-0' })];
+  const planned = await planIn(pvRebind, { namespace: 'shop', claims: ['db'] }, world('running', { objects }));
+  expect(blockedBecause(planned)).toContain('attached to i-1, the machine of node dead, which is not Ready');
+});

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import { nodeObject } from '../../inventory/objects.ts';
+import { changesIn, planIn } from '../planning.ts';
+
+const apiVersion = 'snapshot.storage.k8s.io/v1';
+const taken = (uid: string): KubeObject => ({
+  apiVersion,
+  kind: 'VolumeSnapshot',
+  metadata: { name: 'nightly', namespace: 'shop', uid },
+  spec: { source: { persistentVolumeClaimName: 'db' } },
+});
+const content = (namespace = 'shop'): KubeObject => ({
+  apiVersion,
+  kind: 'VolumeSnapshotContent',
+  metadata: { name: 'content-1' },
+  spec: { volumeSnapshotRef: { namespace, name: 'nightly', uid: 'u-1' } },
+  status: { snapshotHandle: 'snap-1' },
+});
+const OF_LOGS = { 'kubernetes.io/created-for/pvc/namespace': 'shop', 'kubernetes.io/created-for/pvc/name': 'logs' };
+const CHOSEN = { 'shop/db': 'snap-1' };
+
+it.each<[string, KubeObject[], Record<string, string>, Record<string, string>, number]>([
+  ['that a person has chosen', [], CHOSEN, {}, 1],
+  ['that a VolumeSnapshot ties to the claim', [taken('u-1'), content()], {}, {}, 1],
+  ['that nothing ties to it', [content()], {}, {}, 0],
+  ['of an earlier VolumeSnapshot of that name', [taken('u-2'), content()], {}, {}, 0],
+  ['of a VolumeSnapshot in another namespace', [taken('u-1'), content('staging')], {}, {}, 0],
+  ['that is chosen, and has the tags of another claim', [], CHOSEN, OF_LOGS, 0],
+])('a snapshot %s', async (_what, objects, choices, tags, disks) => {
+  const snapshots = [
+    { id: 'snap-1', volumeId: 'vol-gone', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags },
+  ];
+  const still = { objects: [nodeObject(), ...objects], snapshots };
+  const planned = await planIn(ebsRestore, { namespace: 'shop', claims: ['db'] }, still, {
+    impactAt: '2026-11-20T10:00:00Z',
+    choices,
+  });
+  expect(planned.effect === 'changes' ? changesIn(planned) : []).toHaveLength(disks);
+});

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import { claimObject, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { blockedBecause, changesIn, planIn } from '../planning.ts';
+
+const IMPACT = { impactAt: '2026-11-20T10:00:00Z' };
+const old = pvObject({ name: 'pv-0', claim: 'shop/uploads', handle: 'vol-0' });
+const plan = (objects: readonly KubeObject[], from: Record<string, string> = { files: 'shop/uploads' }) => {
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'store' } };
+  const still = { objects: [nodeObject(), namespace, ...objects], volumes: [ec2VolumeFor('vol-0', 'uploads')] };
+  return planIn(pvRebind, { namespace: 'store', claims: ['files'], from }, still, IMPACT);
+};
+
+it('gives a claim the volume of its earlier name, after a note on that volume', async () => {
+  expect(changesIn(await plan([old])).map(({ after }) => after)).toMatchObject([
+    { metadata: { annotations: { 'drctl/moved-from': 'shop/uploads' } } },
+    { spec: { claimRef: { namespace: 'store', name: 'files' } } },
+    { spec: { volumeName: 'pv-0' } },
+  ]);
+});
+
+const since = { ...old, metadata: { ...old.metadata, creationTimestamp: '2026-11-20T11:00:00Z' } };
+
+it.each<[string, KubeObject[], RegExp]>([
+  [
+    'has no volume, though the new one has',
+    [pvObject({ claim: 'store/files', handle: 'vol-0' })],
+    /^no PersistentVolume/,
+  ],
+  ['has only one from after the incident start', [since], /^no PersistentVolume from before/],
+  ['has two', [old, pvObject({ name: 'pv-1', claim: 'shop/uploads', handle: 'vol-1' })], /^2 PersistentVolumes/],
+  [
+    'is still in use',
+    [pvObject({ claim: 'shop/uploads', handle: 'vol-0', phase: 'Bound' }), claimObject({ name: 'uploads' })],
+    /shop\/uploads/,
+  ],
+])('stops where the earlier name %s', async (_what, objects, because) => {
+  expect(blockedBecause(await plan(objects))).toMatch(because);
+});
+
+it('stops at a slip in the name of the new claim', async () => {
+  expect(blockedBecause(await plan([old], { flies: 'shop/uploads' }))).toContain('"from" names flies');
+});
