@@ -16,3 +16,6 @@ export const CLUSTER_TAG = 'drctl/cluster';
 
 /** drctl's own, for people and for cleaners of unused volumes: this one is being recovered. Its value is `target/step`. */
 export const HOLD_TAG = 'drctl/do-not-delete';
+
+/** drctl's own, on the snapshots and disks that it makes: `target/step`. Set in the creating call, so that none exists without it. */
+export const STEP_TAG = 'drctl/step';

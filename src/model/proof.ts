@@ -5,9 +5,9 @@ export interface Finding {
   readonly text: string;
   /** It may still come by itself, like a pod that starts. */
   readonly mayCome?: true;
-  /** Data that is not there, although this is as it should be. */
+  /** Data that is not on the disks which drctl has made. The step that made them mostly says so too. */
   readonly lost?: string;
-  /** A person has chosen other data than a claim had. No step reports that. */
+  /** A person has chosen other data than a claim had, or somebody else has restored older data. No step reports that. */
   readonly exchanged?: string;
   /** A command that shows the cause. */
   readonly look?: string;

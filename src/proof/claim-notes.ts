@@ -2,6 +2,7 @@ import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
+import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import { diskOf, type Indexed, isSince, isYoung } from './ground.ts';
 
@@ -20,7 +21,11 @@ function withoutPod(claims: readonly ClaimFacts[], { mounted }: Indexed): string
 
 /** The same as a loss. */
 export function lossIn(claims: readonly ClaimFacts[], at: Indexed): Pick<Finding, 'lost' | 'exchanged'> {
-  const [exchanged = '', lost = ''] = [chosenInstead, asOf].map((note) => note(claims, at).replace(/^; /, ''));
+  const isOfStep = ({ volumeName = '' }: ClaimFacts): boolean =>
+    at.disks?.get(ec2VolumeIdOf(at.pvs.get(volumeName)?.handle) ?? '')?.tags[STEP_TAG] !== undefined;
+  const others = claims.filter((one) => !isOfStep(one));
+  const notes = [`${chosenInstead(claims, at)}${asOf(others, at)}`, asOf(claims.filter(isOfStep), at)];
+  const [exchanged = '', lost = ''] = notes.map((note) => note.replace(/^; /, ''));
   return { ...(lost !== '' && { lost }), ...(exchanged !== '' && { exchanged }) };
 }
 

@@ -67,7 +67,7 @@ it.each([
   const snapshots = [snapshot('snap-used', BEFORE), snapshot('snap-own', NIGHT)];
   expect(wrongIn(await look({ objects, volumes, snapshots }))).toHaveLength(doubts);
   const [alone] = await look({ objects, volumes, snapshots: snapshots.slice(0, 1) });
-  expect(alone?.lost?.includes('a backup, the oldest of 2026-03-01')).toBe(doubts === 1 || undefined);
+  expect(alone?.exchanged?.includes('a backup, the oldest of 2026-03-01')).toBe(doubts === 1 || undefined);
 });
 
 it('doubts a disk that was made empty lately also where nobody said when the disaster began', async () => {

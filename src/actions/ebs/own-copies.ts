@@ -1,7 +1,7 @@
 import { isRestored } from '../../inventory/new-volumes.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
-import { STEP_TAG } from './snapshot.ts';
+import { STEP_TAG } from '../../model/owner-tags.ts';
 
 /**
  * Whether `ebs/restore` has made this disk for this target. One incident can hit two clusters of one account: the disk that was made for the other

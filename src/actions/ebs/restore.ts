@@ -9,11 +9,12 @@ import { isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
-import { OWNER_TAGS } from '../../model/owner-tags.ts';
+import { OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
@@ -28,7 +29,6 @@ import {
 } from './choose-snapshot.ts';
 import { diskReads } from './disks.ts';
 import { isOwnCopy } from './own-copies.ts';
-import { STEP_TAG } from './snapshot.ts';
 import { untaggedReads, untaggedSnapshots } from './untagged-snapshots.ts';
 import { zoneFor } from './zones.ts';
 
@@ -78,12 +78,21 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   );
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
-  const untagged = seen.cloud ? await untaggedSnapshots(given.namespace, expected, objects, world, situation) : [];
+  const untagged = seen.cloud
+    ? await untaggedSnapshots(given.namespace, withoutOldVolume(expected, seen, situation), objects, world, situation)
+    : [];
   const all = [
     ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
     ...untagged,
   ];
   return { survey: seen, expected, snapshots: all, moved: await perhapsMoved(tagged, world, situation), objects: here };
+}
+
+/** Also those for which a person has chosen something. A volume of another driver counts as old. */
+function withoutOldVolume(claims: readonly ExpectedClaim[], seen: Survey, situation: Situation): ExpectedClaim[] {
+  const others = seen.volumes.flatMap(({ claim, handle }) => (claim && !ec2VolumeIdOf(handle) ? claim.name : []));
+  const kept = new Set([...oldDisksIn(seen, situation).keys(), ...others]);
+  return claims.filter(({ name, chosen }) => chosen !== undefined || !kept.has(name));
 }
 
 /** By the name of its claim: each disk of before the disaster. */

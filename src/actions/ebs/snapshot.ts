@@ -20,7 +20,7 @@ import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { CLUSTER_TAG, OWNER_TAGS } from '../../model/owner-tags.ts';
+import { CLUSTER_TAG, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -67,9 +67,6 @@ interface Seen extends NamespaceDisks {
 
 /** Kubernetes says when a volume was released to the second. */
 const SECOND = 1_000;
-
-/** Set in the creating call, so that a snapshot never exists without saying whose it is. */
-export const STEP_TAG = 'drctl/step';
 
 /** A snapshot contains what was on the disk at the moment of the call, also while it is still pending (fact 51). */
 export const ebsSnapshot = defineAction<ReadWorld, Input, Seen>({

@@ -21,6 +21,7 @@ export function untaggedReads(namespace: string): Scope[] {
 /**
  * Snapshots that something else than their tags ties to a claim, each as if it had these tags. A PersistentVolume of the manifests names the
  * disk, a VolumeSnapshot names the claim, or a person has chosen the snapshot. Nothing counts against a tag: ids are easily mixed up.
+ * `claims` are those that may need one.
  */
 export async function untaggedSnapshots(
   namespace: string,
@@ -31,7 +32,9 @@ export async function untaggedSnapshots(
 ): Promise<OwnedSnapshot[]> {
   const dumped = dumpedClaimsIn(manifests).filter((one) => one.namespace === namespace);
   const byDisk = new Map(dumped.flatMap(({ disk, name }) => (disk === undefined ? [] : [[disk, name] as const])));
-  const byCsi = claimsOfContents(namespace, [...manifests, ...(await csiObjects(namespace, world.kube(endpoint)))]);
+  // a recovery whose disks are all there needs no right to read these
+  const live = claims.length === 0 ? [] : await csiObjects(namespace, world.kube(endpoint));
+  const byCsi = claimsOfContents(namespace, [...manifests, ...live]);
   const chosen = new Map(claims.flatMap(({ chosen, name }) => (chosen?.startsWith('snap-') ? [[chosen, name]] : [])));
   const [from, ids] = [[...byDisk.keys()], [...new Set([...byCsi.keys(), ...chosen.keys()])]];
   const found = await Promise.all([

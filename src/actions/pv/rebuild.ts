@@ -15,7 +15,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { commandLine } from '../../model/quote.ts';
-import { STEP_TAG } from '../ebs/snapshot.ts';
+import { STEP_TAG } from '../../model/owner-tags.ts';
 import { strippedOf } from '../kube/strip.ts';
 import { showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';

@@ -153,7 +153,7 @@ export function unblockLines(match: Match): readonly string[] {
   if (claim.chosen?.startsWith('snap-') && !candidates.some((one) => isNamed(one, claim.chosen)))
     return [
       `see whether it is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
-      'only a step with ebs/restore makes a disk of it. If this runbook has none, end this run (drctl abort), and give the same --choose to the runbook cluster-lost',
+      'only a step with ebs/restore makes a disk of it: namespace-deleted and cluster-lost have one',
     ];
   const lines = first.next ?? NEXT[first.code](match);
   const deletes = first.code !== 'volume-gone' && lines.some((line) => /\bdelete\b|replace --force/.test(line));

@@ -102,7 +102,7 @@ function regressedText(planned: PlannedStep, because: string | undefined): strin
   const why =
     because === UNDONE
       ? 'and then undone by drctl undo'
-      : 'and something has changed since. A person or a program, such as Argo CD, has changed or added an object';
+      : 'and something has changed since. A person or a program, such as Argo CD, has changed or added an object, or somebody has given --choose';
   return `${planned.title}: this was done, ${why}. Do it again (${counted(changesOf(planned).length, 'change')})?`;
 }
 
