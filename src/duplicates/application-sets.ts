@@ -27,10 +27,14 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
     parameters.map((one) => ({
       ...madeOf(mergedWith(template, own, false) as JsonObject, patch, one),
       isOneOfMany: notSeen.length > 0,
+      parameters: one,
     })),
   );
   const kinds = [...new Set(generated.flatMap((one) => one.notSeen))];
-  const named = applications.map(({ value, isOneOfMany }, index) => applicationOf(set, value, index, isOneOfMany));
+  const named = applications.map(({ value, isOneOfMany, computed, parameters }, index) => ({
+    ...applicationOf(set, value, index, isOneOfMany),
+    ...(computed !== undefined && { computedFrom: namedIn(`${computed} ${patch}`, parameters) }),
+  }));
   const open = named.find((one) => one.name.includes('{{'));
   const because =
     kinds.length > 0
@@ -47,6 +51,13 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
       notSeen: `ApplicationSet ${set.name} computes ${computed}, and drctl runs no functions of templates`,
     }),
   };
+}
+
+/** The parameters that a text names, as one text. */
+function namedIn(text: string, parameters: Parameters): string {
+  const words = new Set(text.split(/[^\w-]+/));
+  const named = Object.keys(parameters).filter((key) => words.has(key.split('.')[0] ?? ''));
+  return JSON.stringify(named.toSorted().map((key) => [key, parameters[key]]));
 }
 
 /** Stands for every name that a `templatePatch` computes: two Applications with it are not one. */

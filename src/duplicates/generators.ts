@@ -64,7 +64,10 @@ function generatedBy(generator: Json, searched: Searched): Generated {
   const known = parametersOf(generator, searched);
   if (!known) {
     const kind = Object.keys(generator).find((key) => key !== 'selector' && key !== 'template') ?? 'unknown';
-    return { parameters: [ownValues(generator[kind])], notSeen: [kind] };
+    return {
+      parameters: [{ ...ownValues(generator[kind]), ...unfoundPath(mapOf(generator['git'])) }],
+      notSeen: [kind],
+    };
   }
   const selector = generator['selector'];
   if (selector === undefined) return known;
@@ -87,6 +90,14 @@ function isSelected(parameters: Parameters, selector: Json): boolean {
 function ownValues(of: Json | undefined): Parameters {
   const values = isJsonObject(of) ? of['values'] : undefined;
   return isJsonObject(values) ? { values } : {};
+}
+
+/** No file here fits its pattern. So its path stays that pattern: left open, it would stand for each folder of the repository. */
+function unfoundPath(git: JsonObject): Parameters {
+  const pattern = textOf(mapsAt(git, 'files')[0]?.['path']);
+  if (pattern === undefined) return {};
+  const [path, prefix] = [{ path: { path: dirname(pattern) } }, textOf(git['pathParamPrefix'])];
+  return prefix ? { [prefix]: path } : path;
 }
 
 function parametersOf(generator: JsonObject, searched: Searched): Generated | undefined {

@@ -75,6 +75,8 @@ export interface Manifest extends TextSource {
   readonly made?: JsonObject;
   /** The ApplicationSet or ResourceSet that makes it. */
   readonly madeBy?: string;
+  /** Where its set computes its source or destination with functions: the parameters that these may read. */
+  readonly computedFrom?: string;
   /** A cluster has printed it: it may be a copy that nobody applies (printed.ts). */
   readonly isPrinted?: true;
   /** What becomes of its content on the way into the cluster, in this order (contents.ts). */

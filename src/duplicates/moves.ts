@@ -80,6 +80,12 @@ function keepsName({ before, after }: Move, surroundings: Surroundings): boolean
   return isSame && (was === is || was === undefined || is === undefined);
 }
 
+/** Only its namespace differs, and its kind may have none. */
+export function mayBeSame({ before, after }: Move): boolean {
+  const isAlike = before.group === after.group && before.kind === after.kind && before.name === after.name;
+  return isAlike && (before.isPerhapsClusterScoped ?? after.isPerhapsClusterScoped ?? false);
+}
+
 /** A file that a kustomization takes up, or lets go, is the same object: who renders it is left out. */
 export function identityKey(manifest: Manifest, surroundings: Surroundings): string {
   const { unrendered: _, ...plain } = manifest;

@@ -20,14 +20,18 @@ export function scopeOf(group: string, kind: string, defined: DefinedScopes): Sc
   return isKnownGroup(group) && !NOT_WHOLE.test(group) ? 'namespaced' : 'unknown';
 }
 
-/** What a CustomResourceDefinition says of its kind; undefined for anything else, or one that does not say. */
+const DEFINITIONS: ReadonlySet<string> = new Set(['CustomResourceDefinition', 'CompositeResourceDefinition']);
+
+/** What a definition says of its kind; undefined for anything else, or one that does not say. */
 export function definedScope(value: unknown): readonly [key: string, scope: Scope] | undefined {
-  if (!isJsonObject(value) || value['kind'] !== 'CustomResourceDefinition') return undefined;
+  if (!isJsonObject(value) || !DEFINITIONS.has(textOf(value['kind']) ?? '')) return undefined;
   const spec = value['spec'];
   const names = isJsonObject(spec) ? spec['names'] : undefined;
   if (!isJsonObject(spec) || !isJsonObject(names)) return undefined;
   const [group, kind, scope] = [textOf(spec['group']), textOf(names['kind']), textOf(spec['scope'])];
   if (group === undefined || kind === undefined) return undefined;
-  if (scope === 'Cluster') return [`${kind}.${group}`, 'cluster'];
+  // what Crossplane 1 composes has no namespace (crossplane docs: composite-resource-definitions)
+  const isOfCrossplane1 = value['apiVersion'] === 'apiextensions.crossplane.io/v1' && scope === undefined;
+  if (scope === 'Cluster' || scope === 'LegacyCluster' || isOfCrossplane1) return [`${kind}.${group}`, 'cluster'];
   return scope === 'Namespaced' ? [`${kind}.${group}`, 'namespaced'] : undefined;
 }

@@ -10,7 +10,7 @@ import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.
 import { foldersAround } from '../duplicates/layout.ts';
 import { stayersAmong, type Stayer } from '../duplicates/left-behind.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
-import { compareIdentities, identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
+import { compareIdentities, identityKey, keyInCluster, mayBeSame, type Move } from '../duplicates/moves.ts';
 import { newlyDeployed } from '../duplicates/newly-deployed.ts';
 import {
   isInSource,
@@ -50,7 +50,9 @@ import {
   goneDependencies,
   goneTemplates,
   inChangedFiles,
+  leftBrokenFiles,
   mendedIn,
+  recomputedAmong,
 } from './unjudged-changes.ts';
 
 /** One Application that deploys elsewhere, or something else, than before. */
@@ -105,17 +107,24 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   );
   const sets = openSetsBetween(standing.before, standing.after);
   const hidden = new Set([...sets.hidden, ...readElsewhere(standing.before, standing.after)]);
-  const known = certainOf(await judgedChanges(earlier, later, standing, surroundings), hidden, standing);
+  const { recomputed, ...known } = certainOf(
+    await judgedChanges(earlier, later, standing, surroundings),
+    hidden,
+    standing,
+  );
   const told = [
     ...[...known.pruned, ...known.handedOver].map(({ manifest }) => manifest),
     ...known.stayers.map(({ deployer }) => deployer),
     ...known.waiting,
   ];
   const unaccounted = unaccountedFor(standing, told, new Set(known.stuck), surroundings);
-  return { ...known, unaccounted: [...unaccounted, ...sets.changed, ...narrowedSets(standing.before, standing.after)] };
+  return {
+    ...known,
+    unaccounted: [...unaccounted, ...recomputed, ...sets.changed, ...narrowedSets(standing.before, standing.after)],
+  };
 }
 
-type Judged = Omit<ManifestChanges, 'unaccounted'>;
+type Judged = Omit<ManifestChanges, 'unaccounted'> & { readonly recomputed: readonly Manifest[] };
 
 /** What drctl can no longer compute may still be there: an object of a set with another template or of another source, or one whose new name has a variable. */
 function certainOf(known: Judged, hidden: ReadonlySet<Manifest>, { before }: Standing): Judged {
@@ -144,7 +153,7 @@ async function judgedChanges(
   const found = compareIdentities(before.manifests, after.manifests, surroundings);
   const moved = found.moved.filter((one) => isPrunable(one.before));
   const unused = archivedAmong(found.removed, before.manifests, isPrunable);
-  const broken = brokenAmong(found.removed, later);
+  const broken = brokenAmong(found.removed, earlier, later);
   const isAbandoned = await abandonedIn(earlier, later);
   const added = newlyDeployed(found.removed, standing, surroundings);
   const removed = found.removed.filter(
@@ -170,7 +179,7 @@ async function judgedChanges(
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
   const whyGone = (one: Manifest): string =>
-    `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${orChart}`;
+    `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
   const isStuck = (one: Manifest): boolean => stuck.has(one.owner?.label ?? '') || isAbandoned(one);
   return {
@@ -184,11 +193,8 @@ async function judgedChanges(
     mended: [...mendedIn(earlier, later), ...armedAmong(found.kept)],
     operated: handedOver.filter(isOperated).map(({ manifest }) => manifest),
     forced: remade.doubted.filter((one) => !isStuck(one)),
-    waiting: await inChangedFiles(
-      gone.filter((one) => isStuck(one) && takenFrom(one) !== undefined),
-      earlier,
-      later,
-    ),
+    waiting: await waitingAmong(gone.filter(isStuck), broken, earlier, later),
+    recomputed: recomputedAmong(found.kept),
     unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
@@ -196,7 +202,13 @@ async function judgedChanges(
       [
         // an object without data is made again as it was
         ...handedOver.filter(({ takes }) => takes !== undefined),
-        ...moved.map((one) => prunedOf(one.before, values.get(one.before), 'it is known by another identity now')),
+        ...moved.map((one) =>
+          prunedOf(
+            one.before,
+            values.get(one.before),
+            `it is known by another identity now${mayBeSame(one) ? ', if its kind has a namespace' : ''}`,
+          ),
+        ),
         ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
         ...remade.pruned,
@@ -209,6 +221,20 @@ async function judgedChanges(
       new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
     ),
   };
+}
+
+/** Data that is gone, and whose owner seems unable to sync. */
+async function waitingAmong(
+  gone: readonly Manifest[],
+  broken: ReadonlySet<Manifest>,
+  earlier: Scan,
+  later: Scan,
+): Promise<Manifest[]> {
+  const isData = (one: Manifest): boolean => takenFrom(one) !== undefined;
+  return [
+    ...(await inChangedFiles(gone.filter(isData), earlier, later)),
+    ...(await leftBrokenFiles([...broken].filter(isData), earlier, later)),
+  ];
 }
 
 /** An owner in an archive was in no cluster, and neither was what only it deployed. */
@@ -234,6 +260,10 @@ function isOperated({ manifest: { apiVersion, kind }, takes, guard }: Pruned): b
   return takes === undefined && guard === undefined && isOfDatabase(apiVersion, kind);
 }
 
+function isOfChartIn({ unrendered }: Scan, one: Manifest): boolean {
+  return one.unrendered !== undefined && unrendered.some(({ folder }) => folder === one.unrendered?.folder);
+}
+
 /** What they make is not known here. */
 function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
   const releases = releasesIn(manifests).map((one) => JSON.stringify(one.made));
@@ -242,6 +272,7 @@ function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
 
 const NOT_DEPLOYED = 'nothing deploys it any more';
 const ELSEWHERE = 'it goes to another cluster, and its data does not go with it';
+const OR_OWN_CHART = ', unless its chart makes it in another way';
 const GONE = 'its manifest is gone';
 const LEFT_BEHIND = 'nothing deploys its manifest any more';
 

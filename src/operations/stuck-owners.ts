@@ -43,11 +43,19 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
 
 /**
  * Those whose file their owner cannot read any more. In a plain folder Argo CD takes the last of two equal keys, as after a lost `---`, and passes a
- * file without a kind by (argo-cd, `splitYAMLOrJSON`). So it goes on, and prunes what it no longer finds.
+ * file without a kind by (argo-cd, `splitYAMLOrJSON`). So it goes on, and prunes what it no longer finds. kustomize takes some keys twice too: one
+ * that stood twice before the change has not stopped it.
  */
-export function brokenAmong(gone: readonly Manifest[], { unreadable }: Scan): ReadonlySet<Manifest> {
+export function brokenAmong(gone: readonly Manifest[], before: Scan, after: Scan): ReadonlySet<Manifest> {
+  const [was, is] = [before, after].map(({ unreadable }) =>
+    Map.groupBy(
+      unreadable.filter(({ reason }) => reason === KEY_TWICE),
+      ({ file }) => file,
+    ),
+  );
+  const isOld = (file: string): boolean => (is?.get(file)?.length ?? 0) <= (was?.get(file)?.length ?? 0);
   const problems = Map.groupBy(
-    unreadable.filter(({ reason }) => reason !== NOTHING),
+    after.unreadable.filter(({ file, reason }) => reason !== NOTHING && !(reason === KEY_TWICE && isOld(file))),
     ({ file }) => file,
   );
   const isRefused = ({ file, owner }: Manifest): boolean =>

@@ -87,6 +87,28 @@ export async function inChangedFiles(gone: readonly Manifest[], before: Scan, af
   return found;
 }
 
+/** Of objects whose file cannot be read: those whose name stands in it less often than before. */
+export async function leftBrokenFiles(broken: readonly Manifest[], before: Scan, after: Scan): Promise<Manifest[]> {
+  const found: Manifest[] = [];
+  for (const [file, all] of Map.groupBy(broken, (one) => one.file)) {
+    const texts = await Promise.all([before, after].map((scan) => scan.reread(file).catch(() => '')));
+    const [was = [], is = []] = texts.map((text) => text.split(/[^\w.-]+/));
+    const count = (words: readonly string[], { name, written = name }: Manifest): number =>
+      words.filter((word) => word === written).length;
+    found.push(...all.filter((one) => count(is, one) < count(was, one)));
+  }
+  return found;
+}
+
+/** Applications whose set computes their place from parameters, of which one has changed. */
+export function recomputedAmong(kept: readonly Move[]): Manifest[] {
+  return [...Map.groupBy(kept, ({ before }) => before)].flatMap(([before, moves]) =>
+    moves.every(({ after }) => after.computedFrom !== undefined && after.computedFrom !== before.computedFrom)
+      ? [before]
+      : [],
+  );
+}
+
 /** Which files of these manifests are still in the repository. One outside of what was named is only read while something deploys it. */
 export async function filesLeft(manifests: readonly Manifest[], after: Scan): Promise<ReadonlySet<string>> {
   const left = new Set(after.files.map(({ shown }) => shown));

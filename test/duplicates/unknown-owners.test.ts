@@ -101,3 +101,55 @@ it('a renamed object does not stay behind in a Namespace that is deleted', async
   const text = duplicatesText(await reportIn(root, { changedSince: 'HEAD~1..HEAD' }), { width: 200, colour: false });
   expect(text).toContain('is now ConfigMap new/page. The first one is deleted');
 });
+
+const twice = `${settings('broker')}  annotations: {a: b}\n  annotations: {c: d}\n`;
+
+it.each([
+  ['a key that stood twice before', twice, twice, 'deleted'],
+  ['a key that stands twice now', settings('broker'), twice, 'not judged'],
+  ['a document that nobody can read', 'a: [', 'a: [', 'not judged'],
+])('a claim that leaves a file with %s is named', async (_what, was, is, said) => {
+  const before = {
+    'argo/shop.yaml': application('shop', 'shop'),
+    'shop/kustomization.yaml': listing('all.yaml'),
+    'shop/all.yaml': `${claim}---\n${was}`,
+  };
+  const { changes } = await reportOn(before, { 'shop/all.yaml': is });
+  const named = said === 'deleted' ? changes?.pruned.map((one) => one.manifest) : changes?.waiting;
+  expect(named).toMatchObject([{ name: 'data' }]);
+});
+
+const setOf = (generator: string, path: string, namespace: string) => `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: apps, namespace: argocd}
+spec:
+  generators: [${generator}]
+  template:
+    metadata: {name: '{{ .name }}'}
+    spec:
+      destination: {server: 'https://kubernetes.default.svc', namespace: '${namespace}'}
+      source: {repoURL: 'https://git.example.com/deploy.git', path: '${path}'}
+`;
+
+it('a generator that finds no file owns no folder', async () => {
+  const rest = {
+    'root.yaml': application('root', 'argo'),
+    'argo/db.yaml': application('db', 'db'),
+    'db/claim.yaml': claim,
+  };
+  const set = setOf("{git: {files: [{path: 'apps/*/config.yaml'}]}}", '{{ .path.path }}', 'shop');
+  expect((await changesOf({ ...rest, 'argo/set.yaml': set }, rest)).filter((one) => /db|data|root/.test(one))).toEqual(
+    [],
+  );
+});
+
+it.each([
+  ['{name: shop, namespace: sales}', 1],
+  ['{name: shop, version: 2}, {name: web}', 0],
+])('a member for which a function computes the namespace becomes %s', async (members, count) => {
+  const set = (list: string) => ({
+    'set.yaml': setOf(`{list: {elements: [${list}]}}`, 'apps/{{ .name }}', '{{ default .name .namespace }}'),
+  });
+  const { changes } = await reportOn({ ...set('{name: shop}'), 'apps/shop/claim.yaml': claim }, set(members));
+  expect(changes?.unaccounted).toHaveLength(count);
+});

@@ -1,6 +1,7 @@
 import { destinationText, sourcesText, type ApplicationTarget } from '../../duplicates/application.ts';
 import type { Stayer } from '../../duplicates/left-behind.ts';
 import { listed } from '../../duplicates/listed.ts';
+import { mayBeSame } from '../../duplicates/moves.ts';
 import type { Manifest } from '../../duplicates/manifest.ts';
 import type { Pruned } from '../../duplicates/prune.ts';
 import { knownKind } from '../../model/kube-kinds.ts';
@@ -46,12 +47,17 @@ export function changesJson(changes: Changes): unknown {
     ],
     wouldDelete: changes.pruned.map(({ manifest, because, takes, guard }) => ({
       ...placed(manifest),
-      cluster: manifest.owner?.home || null,
+      cluster: clusterOf(manifest) || null,
       because,
       takes: takes ?? null,
       guard: guard ?? null,
     })),
   };
+}
+
+/** Its folder, or the destination of its Application; empty where the input tells of one cluster only. */
+function clusterOf({ owner }: Manifest): string {
+  return owner?.home || (owner?.oneOf ?? owner)?.server || '';
 }
 
 function placed({ group, kind, namespace, name, file, line }: Manifest) {
@@ -87,7 +93,7 @@ export function changesLines(changes: Changes, isWhole: boolean, width: number, 
     ...applications.slice(0, MOST).flatMap((one) => [...applicationLines(one, since, width, paint), '']),
     ...moved.slice(0, MOST).flatMap(({ before, after }) => {
       const group = before.group === after.group ? '' : ` of the group ${after.group}`;
-      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}${group}. The first one ${isDeleted(before) ? 'is deleted' : 'stays behind'}, and the second one is created.`;
+      const said = `IDENTITY ${label(before)} of ${since} is now ${label(after)}${group}. The first one ${isDeleted(before) ? 'is deleted' : 'stays behind'}, and the second one is created${mayBeSame({ before, after }) ? ', if this kind has a namespace' : ''}.`;
       return [...wrapped(said, width, '', '  '), `  ${after.file}:${after.line}`];
     }),
     ...more(moved.length - MOST, 'changes of identity'),
@@ -158,7 +164,7 @@ function revisedText(readers: readonly string[]): string {
 }
 
 function renamedText(applications: readonly string[]): string {
-  return `NOT JUDGED: ${listed(applications)}: the Helm release gets another name. Most charts name their objects after it. Then Argo CD makes new ones, with empty claims, and can prune the old ones.`;
+  return `NOT JUDGED: ${listed(applications)}: the Helm release may get another name. Most charts name their objects after it. Then Argo CD makes new ones, with empty claims, and can prune the old ones.`;
 }
 
 function unaccountedText(gone: readonly Manifest[]): string {
@@ -196,7 +202,7 @@ export function redirectionText({ redirection, is, isStuck }: RedirectedApplicat
 }
 
 export function prunedRow({ manifest, because, takes, guard }: Pruned): string[] {
-  const home = manifest.owner?.home ?? '';
+  const home = clusterOf(manifest);
   const name = `${label(manifest)}${home === '' ? '' : ` (${home})`}`;
   if (guard !== undefined && !guard.endsWith('=confirm')) return [name, `kept: ${guard}`];
   const said = guard === undefined ? because : `asks first: ${guard}`;
