@@ -6,7 +6,9 @@ export const applyInput = z.strictObject({
     .string()
     .min(1)
     .optional()
-    .describe('For manifests that name none; with it given, a manifest for another namespace is refused'),
+    .describe(
+      'For manifests that name none; absent: the parameter namespace of the run. With it given, a manifest for another namespace is refused',
+    ),
   mode: z
     .enum(['apply', 'create'])
     .default('apply')

@@ -75,24 +75,26 @@ export async function observeApply(
   const own = read.filter(({ object }) => !isMadeByOwner(object));
   const manifests = own.filter(({ object }) => !runsLater(object) && !isFinished(object));
   const limit = pLimit(8);
+  // as with kubectl -n: pv/rebind and the last look read the same manifests in this way
+  const place = given.namespace ?? situation.about;
   const placed = await Promise.all(
     manifests
       .filter(({ object }) => given.only === undefined || isNamed(object, given.only))
       .filter(({ object }) => !isNamed(object, given.exclude))
-      .map(({ object, file }) => limit(() => placedOf(strippedOf(object), file, given, kube))),
+      .map(({ object, file }) => limit(() => placedOf(strippedOf(object), file, place, kube))),
   );
   const { once, twice } = onceEach(placed);
   const chosen = once.filter(({ key }) => !only || only.includes(key));
   const namespaces = await namespaceStates(placed, kube);
   const wanted = await Promise.all(chosen.map((one) => limit(() => withLive(one, given, situation, kube, namespaces))));
-  const begun = wanted.filter(({ live }) => !live);
+  const begun = wanted.filter(({ live, namespaced, object }) => !live && !(namespaced && !object.metadata.namespace));
   const databases = begun.filter(({ object, leaving }) => operatorOf(object) && !leaving);
   const unmatched = (given.only ?? []).filter((one) => !manifests.some(({ object }) => isNamed(object, [one])));
   const unmet = only
     ? undefined
     : await unmetNeeds(
         manifests.map(({ object }) => object),
-        given.namespace,
+        place,
         kube,
       );
   return {
@@ -188,10 +190,15 @@ function makesOf(placed: readonly Wanted[]): ApplySeen['makes'] {
   };
 }
 
-async function placedOf(object: KubeObject, file: string, given: ApplyInput, kube: KubeReader): Promise<Wanted> {
+async function placedOf(
+  object: KubeObject,
+  file: string,
+  place: string | undefined,
+  kube: KubeReader,
+): Promise<Wanted> {
   const resource = await kube.resource(object.apiVersion, object.kind);
   const namespaced = resource?.namespaced ?? object.metadata.namespace !== undefined;
-  const namespace = namespaced ? (object.metadata.namespace ?? given.namespace) : undefined;
+  const namespace = namespaced ? (object.metadata.namespace ?? place) : undefined;
   const { namespace: _, ...metadata } = object.metadata;
   const at = { ...object, metadata: { ...metadata, ...(namespace !== undefined && { namespace }) } };
   const key = `${object.kind}/${namespace === undefined ? '' : `${namespace}/`}${object.metadata.name}`;

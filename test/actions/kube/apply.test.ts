@@ -387,3 +387,9 @@ describe('kube/apply gives no order a second time', () => {
     expect(itemsOf(await plan([CONFIG, CONFIG]))).toHaveLength(1);
   });
 });
+
+it('a manifest without a namespace goes to the one that the run is about, and is named where there is none', async () => {
+  const still = { objects: [namespaceObject()], files: [{ path: '/runbooks/m/set.yaml', text: SET }] };
+  expect(await keysOf(planIn(kubeApply, { path: 'm' }, still, { about: 'shop' }))).toEqual(['StatefulSet/shop/kafka']);
+  expect(blockedBecause(await planIn(kubeApply, { path: 'm' }, still))).toContain('names no namespace');
+});
