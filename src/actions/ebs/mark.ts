@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sourcesOf } from '../../inventory/copies.ts';
 import { disksOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
@@ -24,6 +25,8 @@ type Input = z.infer<typeof input>;
 
 interface Seen extends NamespaceDisks {
   readonly only?: readonly string[];
+  /** Ids of disks of which a claim is on a copy. */
+  readonly copied: readonly string[];
 }
 
 const BESIDE = ' beside ';
@@ -52,11 +55,14 @@ export const ebsMark = defineAction<ReadWorld, Input, Seen>({
   plan,
 });
 
-async function observe({ namespace }: Input, world: ReadWorld, situation: Situation, only?: readonly string[]) {
-  return { ...(await disksOfNamespace(namespace, world, situation, only)), ...(only && { only }) };
+async function observe({ namespace, state }: Input, world: ReadWorld, situation: Situation, only?: readonly string[]) {
+  const found = await disksOfNamespace(namespace, world, situation, only);
+  const used = found.disks.flatMap(({ pv, volume }) => (state === 'released' && pv?.phase === 'Bound' ? volume : []));
+  const copied = [...(await sourcesOf(used, world.cloud)).values()].flatMap(({ disk }) => disk ?? []);
+  return { ...found, copied, ...(only && { only }) };
 }
 
-function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Situation): Planned {
+function plan(given: Input, { disks, gone, drivers, only, copied }: Seen, situation: Situation): Planned {
   const isHold = given.state === 'held';
   const doubts = isHold ? doubtsOf(disks, 'cluster unknown, not tagged') : '';
   const evidence = isHold ? doubtsEvidence(disks) : [];
@@ -67,7 +73,9 @@ function plan(given: Input, { disks, gone, drivers, only }: Seen, situation: Sit
     return withoutDisks(given.namespace, drivers, doubts, evidence);
   const tagged = near.filter((disk) => (isHold ? mayHold(disk, situation) : isHeld(disk, situation)));
   const home = new Map(near.filter(({ pv }) => pv?.phase === 'Bound').map((disk) => [claimOf(disk), disk.volume]));
-  const wrong = tagged.filter((disk) => isHold || isOver(disk, home.get(claimOf(disk))));
+  // a copy does not have what was written after its snapshot
+  const isAhead = ({ volume, pv }: Disk): boolean => pv?.phase !== 'Bound' && copied.includes(volume.id);
+  const wrong = tagged.filter((disk) => isHold || (isOver(disk, home.get(claimOf(disk))) && !isAhead(disk)));
   const off = isHold ? wrong : wrong.filter((disk) => mayLetGo(disk, situation));
   const others = wrong.length - off.length;
   const waiting = tagged.length - wrong.length;

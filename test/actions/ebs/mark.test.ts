@@ -77,6 +77,17 @@ describe('ebs/mark', () => {
     expect(planned.effect === 'changes' ? planned.items.map(({ key }) => key) : []).toEqual(released);
   });
 
+  it('keeps the tag of a volume whose claim is on a copy of it: it has what was written since', async () => {
+    const copy = volume('vol-0', { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' });
+    const volumes = [copy, volume('vol-1'), volume('vol-9', { tags: { 'drctl/do-not-delete': 'x' } })];
+    const objects = [...pvs, pvObject({ name: 'pv-9', claim: 'shop/data-0', handle: 'vol-9' })];
+    const snapshots = [
+      { id: 'snap-1', volumeId: 'vol-9', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags: {} },
+    ];
+    const planned = await planIn(ebsMark, { namespace: 'shop', state: 'released' }, { objects, volumes, snapshots });
+    expect(planned).toMatchObject({ effect: 'satisfied', mind: expect.stringContaining('1 volume keeps') });
+  });
+
   it('leaves the tags of a run that goes at the same time, and says so', async () => {
     const [first, second] = [{ run: 'first' }, { run: 'second', beside: 'first' }];
     const written = itemsOf(await plan('held', [volume('vol-0')], pvs, second)).map(({ changes }) => changes[0]?.after);
