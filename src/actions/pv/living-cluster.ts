@@ -1,3 +1,4 @@
+import { isOff } from '../../changes/index.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
@@ -17,6 +18,12 @@ export function heldElsewhere({ id, attachments }: CloudVolume, nodes: Survey['n
   return attachments.flatMap(({ instance, state }) =>
     state === 'detached' || ours.has(instance) ? [] : [{ id, instance }],
   );
+}
+
+/** Of those that hold disks of the survey, and are no nodes. */
+export async function machinesOff({ cloud, nodes }: Survey, world: ReadWorld): Promise<string[]> {
+  const ids = new Set(cloud?.volumes.flatMap((disk) => heldElsewhere(disk, nodes)).map(({ instance }) => instance));
+  return ids.size === 0 ? [] : (await world.cloud.instances([...ids])).filter(isOff).map(({ id }) => id);
 }
 
 /** Disks of the clusters that a person calls lost, whatever their namespace, that are in use. */

@@ -21,7 +21,7 @@ import { showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
 import { barestOf, type Bare, dumpedIn } from './bare-disks.ts';
-import { blockedByLife, heldElsewhere, type HeldDisk, usedByLost } from './living-cluster.ts';
+import { blockedByLife, heldElsewhere, type HeldDisk, machinesOff, usedByLost } from './living-cluster.ts';
 import { isWhole, SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from './wanted-claims.ts';
 
 interface Seen {
@@ -38,6 +38,8 @@ interface Seen {
   readonly over: readonly PvFacts[];
   /** Disks of the lost cluster that somebody uses. */
   readonly used: readonly HeldDisk[];
+  /** Machines that hold disks, and are off. */
+  readonly off: readonly string[];
 }
 
 /**
@@ -96,6 +98,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     classes,
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
+    off: await machinesOff(seen, world),
     over: pvs.filter((pv) => isDisk(pv) && dumped.some((one) => pvFactsOf(one).handle === pv.handle)),
   };
 }
@@ -132,7 +135,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const foreign = foreignDisks(found, seen);
   if (foreign.length > 0) return blockedBy(foreign, given);
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
-  if (held.length > 0) return blockedByMachine(held);
+  if (held.length > 0) return blockedByMachine(held, seen);
   if (found.length === 0)
     return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume` };
   const lives = blockedByLife(seen.used, situation);
@@ -266,7 +269,9 @@ function askWhich({ claim }: Match, names: readonly string[]): Planned {
   };
 }
 
-function blockedByMachine(held: readonly HeldDisk[]): Planned {
+function blockedByMachine(held: readonly HeldDisk[], { off, survey }: Seen): Planned {
+  // a step with ebs/detach before this one ends that
+  const mayEnd = held.every(({ id, instance }) => off.includes(instance) && !survey.cloud?.unclear?.includes(id));
   const [first] = held;
   const more = held.length > 1 ? ` (and ${held.length - 1} more)` : '';
   return {
@@ -276,7 +281,7 @@ function blockedByMachine(held: readonly HeldDisk[]): Planned {
       `see whose machine it is: aws ec2 describe-instances --instance-ids ${first?.instance ?? ''}`,
       `if that machine is of the lost cluster: aws ec2 detach-volume --volume-id ${first?.id ?? ''}`,
     ],
-    lasting: true,
+    ...(!mayEnd && { lasting: true }),
   };
 }
 

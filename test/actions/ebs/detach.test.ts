@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { detachVolume, ec2Detach } from '../../../src/changes/ec2-detach.ts';
 import { ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { type Still, stillWorld } from '../../inventory/still-world.ts';
@@ -38,4 +39,19 @@ it('pv/rebind names a node that is not Ready and holds the disk, where Kubernete
   const objects = [nodeObject(), dead, pvObject({ claim: 'shop/db', handle: 'vol-0' })];
   const planned = await planIn(pvRebind, { namespace: 'shop', claims: ['db'] }, world('running', { objects }));
   expect(blockedBecause(planned)).toContain('attached to i-1, the machine of node dead, which is not Ready');
+});
+
+it.each([
+  ['stopped', undefined],
+  ['running', true],
+])('a disk on a %s machine blocks pv/rebuild for good: %s', async (state, lasting) => {
+  const volumes = [{ ...disk(), tags: { ...disk().tags, KubernetesCluster: 'old' } }];
+  const cluster = { uid: 'u', hasArgocd: false, servers: [], lost: ['old'] };
+  const planned = await planIn(
+    pvRebuild,
+    { namespace: 'shop', claims: ['db'] },
+    world(state, { objects: [nodeObject()], volumes }),
+    { cluster },
+  );
+  expect(planned.effect === 'blocked' ? planned.lasting : planned.effect).toBe(lasting);
 });
