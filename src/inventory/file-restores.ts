@@ -8,7 +8,7 @@ export interface FileRestore {
   readonly phase: string;
   /** RFC 3339; absent where nobody wrote it down. */
   readonly endedAt?: string;
-  /** Of its claim: a uid, or `namespace/name`; absent in what an older Velero wrote. */
+  /** Of its claim: a uid, or `namespace/name`; absent where nothing tells it. */
   readonly claim?: string;
 }
 
@@ -36,7 +36,7 @@ export async function fileRestoresIn(kube: KubeReader): Promise<readonly FileRes
 function factsOf(object: KubeObject): FileRestore {
   const { labels = {} } = object.metadata;
   const [namespace, name] = ['namespace', 'pvc'].map((field) => textAt(object, 'spec', 'targetVolume', field));
-  const claim = labels['velero.io/pvc-uid'] ?? (namespace === undefined || name === undefined ? undefined : `${namespace}/${name}`); // prettier-ignore
+  const claim = labels['velero.io/pvc-uid'] ?? (namespace === undefined || name === undefined ? memberClaimOf(object) : `${namespace}/${name}`); // prettier-ignore
   const endedAt = textAt(object, 'status', 'completionTimestamp');
   return {
     restore: labels['velero.io/restore-name'] ?? '',
@@ -44,6 +44,18 @@ function factsOf(object: KubeObject): FileRestore {
     phase: textAt(object, 'status', 'phase') ?? 'New',
     ...(claim !== undefined && { claim }),
   };
+}
+
+/**
+ * Velero writes no uid where the volume of the pod is no claim, as an emptyDir (velero: pkg/podvolume/restorer.go). So such a restore counts
+ * only for the claim that a StatefulSet would give this pod under this name.
+ */
+function memberClaimOf(object: KubeObject): string | undefined {
+  const [namespace, pod] = ['namespace', 'name'].map((field) => textAt(object, 'spec', 'pod', field));
+  const volume = textAt(object, 'spec', 'volume');
+  return namespace === undefined || pod === undefined || volume === undefined
+    ? undefined
+    : `${namespace}/${volume}-${pod}`;
 }
 
 /** When the backup of each restore ended, by the name of the restore: until then it took in what was there. */

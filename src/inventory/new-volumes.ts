@@ -26,6 +26,14 @@ export function isYounger({ pv, cloud }: Candidate, { impactAt }: When): boolean
 }
 
 /**
+ * A provisioner has made it for the claim that it names, and so it began empty or as its data source says. Provisioners put the uid of the
+ * claim into the name (external-provisioner, `makeVolumeName`).
+ */
+export function isProvisioned({ name, claim }: PvFacts): boolean {
+  return claim?.uid !== undefined && name.endsWith(claim.uid);
+}
+
+/**
  * The claim asked for no volume by name, the volume was reserved for no claim, and Kubernetes brought them together because they fit. Without
  * an owner in the tags of its disk, nothing says whose data is on it. Each of the two bears the mark where it did not name the other
  * (kubernetes: pkg/controller/volume/persistentvolume/pv_controller.go, bindVolumeToClaim and bindClaimToVolume).
@@ -59,7 +67,9 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   const early = releasedEarlier(own, question);
   const { pv, cloud } = own;
   const { claim, impactAt, newer } = question;
-  const isNew = claim.chosen === undefined && isNewer(own, question);
+  // the last look judges a claim that is on its volume already
+  const isMadeSince = isYounger(own, question) && isProvisioned(pv) && live?.uid !== pv.claim?.uid;
+  const isNew = claim.chosen === undefined && (isNewer(own, question) || isMadeSince);
   if (early.length > 0 || (!isNew && (!live || live.terminating))) return early;
   const name = `${claim.namespace}/${claim.name}`;
   if (live?.volumeName !== undefined && !live.terminating && live.volumeName !== pv.name && !newer) {
@@ -70,6 +80,10 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   }
   const picked = pickedProblem(own, live, question);
   if (picked) return [picked];
+  if (isNew && !cloud) {
+    const text = `${pv.name} was made for claim ${name} at ${pv.createdAt ?? '?'}, after the incident start at ${impactAt ?? '?'}: it may be new and empty`;
+    return [{ code: 'new-claim', text }];
+  }
   if (isNew)
     return [
       {

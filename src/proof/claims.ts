@@ -1,7 +1,7 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
-import { isPicked } from '../inventory/new-volumes.ts';
+import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
@@ -240,7 +240,9 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   const { createdAt = '' } = pv;
   if (createdAt !== '' && !isYoung(createdAt, at)) return { state: 'ok', text: OLD };
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
-  if (claim.restoredBy !== undefined) return restoredFinding(claim, at);
+  // a backup of objects alone brings the claim back, and a provisioner gives it an empty volume
+  const hasData = !isProvisioned(pv) || claim.dataSource !== undefined || isFilled(claim, at.files, createdAt);
+  if (claim.restoredBy !== undefined && hasData) return restoredFinding(claim, at);
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;
   const name = `${claim.namespace}/${claim.name}`;

@@ -107,7 +107,7 @@ async function seen(look: () => Promise<Finding[]>): Promise<Finding[]> {
 
 async function claimsIn(
   { endpoint, namespace }: RecoveredPlace,
-  { since, began, chosen = [], choices = {}, givenUp = [], before = [], cluster }: Recovered,
+  { since, began, chosen = [], choices = {}, givenUp = [], before = [], setAside = [], cluster }: Recovered,
   said: FromManifests,
   world: ReadWorld,
 ): Promise<Finding[]> {
@@ -142,7 +142,7 @@ async function claimsIn(
     from === undefined
       ? []
       : await missingFindings(
-          { ...place, strays, disks: cloud, dumped: said.dumped, since: from, isSaid: since !== undefined },
+          { ...place, strays, disks: cloud, dumped: said.dumped, since: from, isSaid: since !== undefined, setAside },
           world.cloud,
         );
   const sources = await sourcesOf(cloud ?? [], world.cloud);

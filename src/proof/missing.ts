@@ -23,6 +23,8 @@ interface Place {
   /** RFC 3339: when the disaster began, or the run where nobody said that. */
   readonly since: string;
   readonly isSaid: boolean;
+  /** Handles of the volumes that this run has set aside: it tells of them itself. */
+  readonly setAside: readonly string[];
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -31,6 +33,7 @@ interface Place {
 export async function missingFindings(place: Place, cloud: CloudReader): Promise<Finding[]> {
   return [
     ...youngerThanSaid(place),
+    ...leftAside(place),
     ...withoutObject(place),
     ...onlyDumped(place),
     ...onlyObject(place),
@@ -52,6 +55,9 @@ function withoutObject({ namespace, claims, volumes, strays, since, isSaid, now 
     .filter(({ pv, claim }) => !pv && !there.has(claim.name))
     .map(({ claim: { name }, disk: { id } }) => ({
       state: isOlder ? 'ok' : 'unseen',
+      ...(isOlder && {
+        exchanged: `Claim ${namespace}/${name} is not back. Its disk ${id} is there, and nothing uses it`,
+      }),
       text: `Disk ${id} was made for claim ${namespace}/${name}, which is not there. If it was in use, its data is missing: name its manifest, or drctl volumes --namespace ${namespace}`,
       look: `aws ec2 describe-volumes --volume-ids ${id}`,
     }));
@@ -84,6 +90,28 @@ function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumpe
       text: `${pv.name} was made after ${since}, and used by claim ${namespace}/${pv.claim?.name ?? ''}, which is not there. If the disaster began later, its data is missing`,
       look: `kubectl describe pv ${pv.name}`,
     }));
+}
+
+/** Made after the incident start, and used by a claim that is on another volume now. If that time is too early, the newest data is there. */
+function leftAside({ namespace, claims, volumes, disks, since, isSaid, setAside }: Place): Finding[] {
+  if (!isSaid) return [];
+  const there = new Set(claims.map(({ name }) => name));
+  const made = new Map(disks?.filter(isThere).map(({ id, createTime }) => [id, createTime]));
+  const told = new Set([
+    ...setAside,
+    ...volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? (handle ?? []) : [])),
+  ]);
+  const names = volumes
+    .filter(({ claim, phase }) => phase !== 'Bound' && claim?.namespace === namespace && there.has(claim.name))
+    .filter(({ handle = '', createdAt = '' }) => {
+      const id = ec2VolumeIdOf(handle);
+      return !told.has(handle) && isSince(id === undefined ? createdAt : (made.get(id) ?? ''), { since });
+    })
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  const which = `${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
+  const text = `What was written to ${which}, made after the incident start, is still there, and no claim has it`;
+  return [{ state: 'ok', text, exchanged: text }];
 }
 
 /** Its PersistentVolume was in use until the disaster, and EC2 does not have the disk any more. */

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import type { KubeObject } from '../../src/ports/read-world.ts';
 import { prove } from '../../src/proof/index.ts';
+import { claimObject, pvObject } from '../inventory/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
-import { claim, look, SINCE, volume, WELL, wrongIn } from './shop.ts';
+import { AFTER, BEFORE, claim, disk, look, OWN_TAGS, readyPod, SINCE, volume, WELL, wrongIn } from './shop.ts';
 
 it.each([
   ['Prometheus', '{replicas: 2, storage: {}}', 1],
@@ -28,4 +30,62 @@ it.each([
     stillWorld({ ...WELL, objects }),
   );
   expect(wrongIn(found)).toHaveLength(count);
+});
+
+const velero = (kind: string, name: string, more: object): KubeObject => ({
+  apiVersion: 'velero.io/v1',
+  kind,
+  metadata: { name, namespace: 'velero', labels: { 'velero.io/restore-name': 'r1' } },
+  ...more,
+});
+const filesOf = (name: string): KubeObject =>
+  velero('PodVolumeRestore', name, {
+    spec: { pod: { namespace: 'shop', name: 'db-0' }, volume: name },
+    status: { phase: 'Completed' },
+  });
+
+it.each([
+  ['a provisioner made it, and no files came', 'pvc-new', [], 1],
+  ['only the files of an emptyDir came', 'pvc-new', [filesOf('tmp')], 1],
+  ['its files came', 'pvc-new', [filesOf('data')], 0],
+  ['Velero made it over an earlier disk', 'pvc-earlier', [], 0],
+])('a volume of Ceph under a restored claim: %s', async (_what, name, files, count) => {
+  const pv = pvObject({
+    name,
+    claim: 'shop/data-db-0',
+    uid: 'new',
+    phase: 'Bound',
+    driver: 'rbd.csi.ceph.com',
+    handle: 'image',
+  });
+  const made = claimObject({
+    name: 'data-db-0',
+    uid: 'new',
+    volumeName: name,
+    annotations: { 'pv.kubernetes.io/bound-by-controller': 'yes' },
+  });
+  const objects = [
+    { ...pv, metadata: { ...pv.metadata, creationTimestamp: AFTER } },
+    { ...made, metadata: { ...made.metadata, labels: { 'velero.io/restore-name': 'r1' } } },
+    velero('Restore', 'r1', { spec: { backupName: 'nightly' } }),
+    velero('Backup', 'nightly', { status: { completionTimestamp: BEFORE } }),
+    readyPod('db-0'),
+    ...files,
+  ];
+  expect(wrongIn(await look({ objects, noCloud: true }))).toHaveLength(count);
+});
+
+it('tells of data that is there and that no claim has, although all else is as it should be', async () => {
+  const aside = pvObject({ name: 'pv-1', claim: 'shop/data-db-0', handle: 'vol-1' });
+  const member = disk('vol-2', {
+    state: 'available',
+    tags: { ...OWN_TAGS, 'kubernetes.io/created-for/pvc/name': 'data-db-1' },
+  });
+  const volumes = [disk('vol-0'), disk('vol-1', { createTime: AFTER }), member];
+  const found = await look({ objects: [...(WELL.objects ?? []), aside], volumes });
+  expect(wrongIn(found)).toEqual([]);
+  expect(found.flatMap(({ exchanged }) => exchanged ?? [])).toEqual([
+    expect.stringContaining('What was written to pv-1'),
+    expect.stringContaining('Claim shop/data-db-1 is not back'),
+  ]);
 });

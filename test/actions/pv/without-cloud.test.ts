@@ -174,3 +174,12 @@ it('a rebuilt volume is not called there, where nobody has looked', async () => 
   });
   expect(JSON.stringify(planned)).not.toContain('still there');
 });
+
+it('the only volume of a claim is not taken if a provisioner has made it after the incident start', async () => {
+  const plan = (pv: KubeObject, choices = {}) =>
+    planIn(pvRebind, input, { objects: [...around, pv], noCloud: true }, { impactAt, choices });
+  const late = made(rbd({ name: 'pvc-old-uid' }), AFTER);
+  expect(blockedBecause(await plan(late))).toContain('it may be new and empty');
+  expect((await plan(late, { 'shop/data-kafka-0': 'pvc-old-uid' })).effect).toBe('changes');
+  expect((await plan(rbd({ name: 'pvc-old-uid' }))).effect).toBe('changes');
+});
