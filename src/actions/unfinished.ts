@@ -31,7 +31,7 @@ export function tooEarlyFor(
   const next = waiting.every((one) => one.endsWith(STOPPED))
     ? ['finish the recovery first. If it was aborted, start these workloads by the commands of: drctl status']
     : [
-        'finish the recovery first, and start nothing by hand. If it was aborted, leave this run (no, or pause), end it with drctl abort, and run the recovery again. See what is not on its volume: drctl volumes',
+        'finish the recovery first, and start nothing by hand. If this run is not the recovery, leave it (no, or pause) and end it with drctl abort: only then can the recovery run. See what is not on its volume: drctl volumes',
       ];
   return { guard, because: `too early for ${name}: ${waiting[0] ?? ''}${more}`, next };
 }

@@ -95,7 +95,8 @@ async function showHoldsAlone(
   tools: Toolbox,
 ): Promise<void> {
   const held = await heldOn(flags.target, tools);
-  if (!held || held.holds.length === 0) {
+  const hasTags = held?.tagged !== undefined && 'disks' in held.tagged && held.tagged.disks.length > 0;
+  if (!held || (held.holds.length === 0 && !hasTags)) {
     const unseen = held?.unseen[0];
     if (held === undefined || unseen === undefined) throw noRun;
     const message = `${noRun.message}; what drctl has stopped on ${held.target} cannot be seen: ${unseen}`;

@@ -2,7 +2,7 @@ import { shortRun } from '../model/short-run.ts';
 import { DrctlError } from '../model/errors.ts';
 import { foldRun } from '../journal/fold.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
-import type { Answer } from '../model/question.ts';
+import type { Answer, Question } from '../model/question.ts';
 import { openQuestion, say, settle, type Heard, type Word } from '../operations/words.ts';
 import { heldJson, heldOn } from './held.ts';
 import { chooseHost, NO_IN_DRILL, widthOf } from './host-of.ts';
@@ -74,7 +74,10 @@ async function tellAnswered(address: string, { run, question = '' }: Heard): Pro
 }
 
 async function askHere(run: string, name: string, flags: WordFlags): Promise<Answer | undefined> {
-  const { question, opened } = await openQuestion(run, name, toolsFor(flags));
+  const tools = toolsFor(flags);
+  const { question: asked, opened } = await openQuestion(run, name, tools);
+  const driver = opened && (await (await tools.store()).driver(opened.run));
+  const question = driver && !driver.gone ? asked : withoutDriver(asked);
   const isDrill = opened?.drill !== undefined;
   const label = isDrill ? 'DRILL' : opened ? labelOfTarget(opened.target) : '';
   const chosen = await chooseHost({
@@ -95,6 +98,15 @@ async function askHere(run: string, name: string, flags: WordFlags): Promise<Ans
   } finally {
     await chosen.close();
   }
+}
+
+/** The question says what a yes does, and a person expects that at once. */
+function withoutDriver(question: Question): Question {
+  const { card } = question;
+  const later = 'No process works on this run: your answer takes effect with drctl resume';
+  return card
+    ? { ...question, card: { ...card, mind: card.mind === undefined ? later : `${card.mind}. ${later}` } }
+    : question;
 }
 
 export async function settleCommand(

@@ -89,4 +89,4 @@ export interface Answer {
 }
 
 /** Stands behind a title in `follows`: that step asks first, if it has something to do. */
-export const MAY_ASK = ' (asks first)';
+export const MAY_ASK = ' (asks first, if needed)';

@@ -290,7 +290,6 @@ function previewOf(applications: readonly ApplicationFacts[]): Evidence {
 function deletedText(one: ApplicationFacts): string {
   const own = one.frozen !== undefined && prunes(noteOf(one.frozen)) ? one.prunable.map(({ label }) => label) : [];
   return (
-    [...own, ...(rewritesChildren(one) ? ['what its Applications lose by a new source (not known)'] : [])].join(', ') ||
-    'nothing'
+    [...own, ...(rewritesChildren(one) ? ['not known: it changes other Applications'] : [])].join(', ') || 'nothing'
   );
 }

@@ -1,3 +1,4 @@
+import { UNDONE } from '../../model/journal.ts';
 import { formatDuration } from '../../model/duration.ts';
 import type { Json } from '../../model/json.ts';
 import type { Host, Notice, Reply } from '../../ports/host.ts';
@@ -74,7 +75,7 @@ export function textOf(notice: Notice): string | undefined {
     case 'step.ended':
       return `${at}${text(data['end'])}${text(data['because']) === '' ? '' : `, ${text(data['because'])}`}`;
     case 'step.regressed':
-      return `${at}was done, and needs ${text(data['because'])}`;
+      return `${at}was done, and ${data['because'] === UNDONE ? 'then undone' : `needs ${text(data['because'])}`}`;
     case 'change.began':
       return `${at}${text(data['what'])}`;
     case 'change.ended':

@@ -28,13 +28,31 @@ export function planPage(plan: Plan, look: PageLook): string[] {
   const isIdle = steps.every((step) => step.effect === 'satisfied');
   const state = isIdle ? 'NOTHING TO DO' : plan.summary.blocked + plan.missing.length > 0 ? 'PLAN, BLOCKED' : 'PLAN';
   const above = [
-    ...headline(`${state}  ${plan.runbook.title ?? plan.runbook.name}`, labelOfTarget(plan.target), look),
+    ...headline(
+      `${state}  ${plan.runbook.title ?? plan.runbook.name}`,
+      [labelOfTarget(plan.target), ...recoveredIn(steps)].join(', '),
+      look,
+    ),
     ...wrapped(placeText(plan.target.identity), width),
     ...wrapped(`Nothing was changed. ${startText(plan, look.now)}`.trim(), width),
   ];
   const room = (look.rows ?? Infinity) - above.length;
   const lines = fittingLines(plan, look, room);
   return [...above, ...(lines.length < room ? [''] : []), ...lines];
+}
+
+/** The namespaces whose claims are to come back. Many are counted. */
+function recoveredIn(steps: readonly PlannedStep[]): string[] {
+  const names = steps
+    .filter(({ recovers }) => recovers)
+    .flatMap((step) => [
+      ...changesOf(step).flatMap(({ object }) => object.namespace ?? []),
+      ...(step.envelope ?? []).flatMap(({ kinds, namespaces = [] }) =>
+        kinds.includes('PersistentVolumeClaim') ? namespaces : [],
+      ),
+    ]);
+  const each = [...new Set(names)];
+  return each.length > 2 ? [counted(each.length, 'namespace')] : each;
 }
 
 /** What will be done is the only thing that may be cut, and `--details` or `?` has it all. */

@@ -32,13 +32,16 @@ const FEWEST = 4;
 export function questionPage(question: Question, look: QuestionLook): string[] {
   const { width, rows } = look;
   const { card } = question;
+  const asked = wrapped(sentence(question.text), width).map(paintOf(look.colour).bold);
   const above = [
     ...headline(headOf(question, look), `${look.label}  ${minuteText(look.now, look.now)}`, look),
-    ...wrapped(sentence(question.text), width).map(paintOf(look.colour).bold),
+    ...asked,
   ];
   const note = section('NOTE', card?.mind === undefined ? [] : [capitalised(card.mind)], width);
   const answers = [...note, ...answerLines(question, look), ...section('WAITING', waitingTexts(look), width)];
   const room = rows - above.length - answers.length - BELOW;
+  // nothing of what a yes does may be cut, and on a full screen only the end is seen
+  if (room < -1) return [...above, ...answers, ...asked];
   const [first] = card?.evidence ?? [];
   const table = first && room >= FEWEST ? cutTo(evidenceLines(first, width), room - 1) : [];
   const found =

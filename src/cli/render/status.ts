@@ -124,10 +124,15 @@ function nowTexts(state: RunState, now: number): string[] {
     });
 }
 
+/** The title of a step reads as if it had happened. */
+const EXCEPTIONS: Readonly<Record<string, string>> = {
+  'hold-given-up': 'not done again,',
+  accepted: 'drctl has NOT seen that this is so. That was accepted',
+};
+
 export function exceptionTexts(state: RunState): string[] {
   return state.exceptions.map(
-    (one) =>
-      `${titleOfStep(state, one.step)}: ${one.what === 'hold-given-up' ? 'not done again,' : one.what} by ${one.by}: ${one.because}`,
+    (one) => `${titleOfStep(state, one.step)}: ${EXCEPTIONS[one.what] ?? one.what} by ${one.by}: ${one.because}`,
   );
 }
 

@@ -23,7 +23,10 @@ export function stepToUndo(
   if (titled && others.length === 0) return titled.id;
   const commands = steps
     .filter((step) => isReversible(doneChanges(step), kinds))
-    .map(({ id }) => `${titleOfStep(state, id)}: ${drctlCommand('undo', shortRun(run), id)}`);
+    .map(
+      (step) =>
+        `${titleOfStep(state, step.id)}${partText(doneChanges(step), kinds)}: ${drctlCommand('undo', shortRun(run), step.id)}`,
+    );
   if (name === undefined && commands.length === 0)
     throw new DrctlError('WhichStep', 'user', 'this run has done nothing that drctl can undo', {
       nextSteps: [`see what it has done: ${drctlCommand('report', shortRun(run))}`],
@@ -40,4 +43,9 @@ export function stepToUndo(
 function isReversible(changes: readonly Change[], kinds: RunRequest['kinds']): boolean {
   const isPlain = changes.every(({ risk }) => risk !== 'destructive' && risk !== 'opaque');
   return isPlain && changes.some((change) => hasWayBack(change, kinds));
+}
+
+function partText(changes: readonly Change[], kinds: RunRequest['kinds']): string {
+  const back = changes.filter((change) => hasWayBack(change, kinds)).length;
+  return back === changes.length ? '' : ` (only ${back} of its ${changes.length} changes)`;
 }

@@ -56,8 +56,14 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
     context.drain.start({ is: 'declined', because: `"no" at ${planned.title}; that change was not made` }, instance.id);
     return 'stopped';
   }
-  if (!loop.regressed) return 'covered';
+  if (!loop.regressed) return !deletesAnew(verdict, loop) || (await typedAgain(planned, loop)) ? 'covered' : 'stopped';
   return (await typedAgain(planned, loop)) ? begunAgain(loop) : 'stopped';
+}
+
+/** A step that is half done does not come to its gate again. */
+function deletesAnew(verdict: Verdict, { instance, context }: StepLoop): boolean {
+  const isBegun = (context.recorder.state.steps[instance.id]?.changes.length ?? 0) > 0;
+  return isBegun && !verdict.covered && verdict.changes.some(({ risk }) => risk === 'destructive');
 }
 
 /** The step had nothing to do when it ended, and somebody has said yes to its changes since: nothing is done a second time. */
