@@ -145,6 +145,23 @@ describe('gates', () => {
     expect(bench.host.questions).toEqual([]);
   });
 
+  it('that want the name of the target want it again where a half-done step comes to destroy more', async () => {
+    const gate = { confirm: 'type-target', at: 'before' } as const;
+    const a = {
+      with: { boxes: { a: 'on', b: 'on', c: 'on' }, risk: 'destructive' },
+      rollout: [1, 'rest'] as const,
+      gate,
+    };
+    const bench = new Bench(runbookOf({ p: { a } }, { budget: { Box: 9 } }));
+    bench.world.set('c', { first: 'on' });
+    bench.world.fault = (request) => (request.includes(' b ') ? new ToySendError('forbidden') : undefined);
+    expect(await bench.run()).toMatchObject({ exit: 'refused' });
+    bench.world.fault = () => undefined;
+    bench.world.set('c', { first: 'off' });
+    expect(await bench.resume({ script: answers({ moved: 'yes' }) })).toMatchObject({ exit: 'done' });
+    expect(bench.host.questions).toEqual(['a:moved', 'a:type-target']);
+  });
+
   it('are asked again of somebody else, and after half an hour, while nothing was begun', async () => {
     const gated = runbookOf({ p: { a: {}, b: { gate: { confirm: true, at: 'before' } } } });
     const refuse = (request: string) => (request.includes(' b ') ? new ToySendError('forbidden') : undefined);
