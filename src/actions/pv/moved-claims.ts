@@ -1,7 +1,11 @@
 import { patchObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
+import { isThere } from '../../inventory/disks.ts';
+import { isMadeAfter, isReleasedSince } from '../../inventory/lately.ts';
+import { ownerOf } from '../../inventory/match.ts';
 import { MOVED_FROM, type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { isDrctlError } from '../../model/errors.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { Change } from '../../model/change.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
@@ -16,11 +20,11 @@ export function earlierNames(namespace: string, from: From = {}): Map<string, st
 
 export interface Moved {
   readonly claims: ExpectedClaim[];
-  /** Where an earlier name leads to no volume, or to several. */
+  /** Where an earlier name leads to no volume, or to a doubt. */
   readonly unclear?: Planned;
 }
 
-/** Chooses for each claim the one volume of its earlier name. A choice of a person wins. A volume from after the incident start is never taken. */
+/** Chooses for each claim the one volume of its earlier name, unless something else may have its data. A choice of a person wins. */
 export async function withEarlierVolumes(
   claims: ExpectedClaim[],
   earlier: ReadonlyMap<string, string>,
@@ -39,34 +43,99 @@ export async function withEarlierVolumes(
   }
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const byClaim = Map.groupBy(pvs, ({ claim }) => `${claim?.namespace ?? ''}/${claim?.name ?? ''}`);
+  const traces = await tracesOf([...earlier.values(), ...claims.map(labelOf)], world);
   const doubts: Planned[] = [];
   const resolved = claims.map((claim) => {
     const from = earlier.get(claim.name);
     if (from === undefined || claim.chosen !== undefined) return claim;
-    const moved = (byClaim.get(`${claim.namespace}/${claim.name}`) ?? []).filter(({ movedFrom }) => movedFrom === from);
-    const all = moved.length > 0 ? moved : (byClaim.get(from) ?? []);
-    const [only, ...others] = all.filter(({ createdAt = '' }) => !isMadeAfter(createdAt, impactAt));
-    if (only && others.length === 0) return { ...claim, from, chosen: only.name };
-    doubts.push(askWhich(claim, from, all));
+    const own = byClaim.get(labelOf(claim)) ?? [];
+    const moved = own.find(({ movedFrom }) => movedFrom === from);
+    if (moved) return { ...claim, from, chosen: moved.name };
+    const all = byClaim.get(from) ?? [];
+    const [only, ...others] = all.filter((pv) => isOld(pv.createdAt, impactAt));
+    const doubt =
+      !only || others.length > 0
+        ? `${only ? `${others.length + 1} PersistentVolumes are` : 'no PersistentVolume from before the incident start is'} for claim ${from}`
+        : rivalOf(
+            only,
+            own,
+            [from, labelOf(claim)].flatMap((name) => traces.get(name) ?? []),
+            impactAt,
+          );
+    if (only && doubt === undefined) return { ...claim, from, chosen: only.name };
+    doubts.push(
+      askWhich(claim, `${labelOf(claim)} is to get the volume of ${from}, but ${doubt ?? ''}`, [...all, ...own]),
+    );
     return claim;
   });
   const [unclear] = doubts;
   return { claims: resolved, ...(unclear && { unclear }) };
 }
 
-function askWhich({ namespace, name }: ExpectedClaim, from: string, all: readonly PvFacts[]): Planned {
-  const count =
-    all.length < 2 ? 'no PersistentVolume from before the incident start is' : `${all.length} PersistentVolumes are`;
-  return {
-    effect: 'blocked',
-    because: `${count} for claim ${from}, whose volume ${namespace}/${name} is to get`,
-    next: [
-      ...all.map(
-        (pv) => `if ${pv.name} (made ${pv.createdAt ?? '?'}) is right: --choose ${namespace}/${name}=${pv.name}`,
-      ),
-      'see all that survived: drctl volumes',
-    ],
-  };
+function labelOf({ namespace, name }: ExpectedClaim): string {
+  return `${namespace}/${name}`;
+}
+
+function isOld(time: string | undefined, impactAt: string | undefined): boolean {
+  return !isMadeAfter(time, impactAt);
+}
+
+/** A disk or a snapshot whose tags name a claim. */
+interface Trace {
+  readonly id: string;
+  /** The disk itself, or that of the snapshot. */
+  readonly disk: string;
+  readonly time: string;
+}
+
+/** By `namespace/name` of the claim. None without a cloud account. */
+async function tracesOf(claims: readonly string[], { cloud }: ReadWorld): Promise<Map<string, Trace[]>> {
+  const namespaces = [...new Set(claims.map((one) => one.split('/')[0] ?? ''))];
+  const reads = namespaces.map(async (namespace) => {
+    const filter = { madeFor: { namespace } };
+    const [disks, snapshots] = await Promise.all([cloud.volumes(filter), cloud.snapshots(filter)]);
+    return [
+      ...disks
+        .filter(isThere)
+        .map((one) => ({ of: ownerOf(one) ?? '', id: one.id, disk: one.id, time: one.createTime })),
+      ...snapshots.map((one) => ({ of: ownerOf(one) ?? '', id: one.id, disk: one.volumeId, time: one.startTime })),
+    ];
+  });
+  try {
+    return Map.groupBy((await Promise.all(reads)).flat(), ({ of }) => of);
+  } catch (error) {
+    if (isDrctlError(error, 'NotConfigured')) return new Map();
+    throw error;
+  }
+}
+
+/** A name is no choice of a person: whatever else may have the data, under either name, is a doubt (promise 5). */
+function rivalOf(
+  pv: PvFacts,
+  own: readonly PvFacts[],
+  traces: readonly Trace[],
+  impactAt: string | undefined,
+): string | undefined {
+  const other = own.find(({ createdAt }) => isOld(createdAt, impactAt));
+  if (other) return `it has had a volume of its own: ${other.name}`;
+  if (
+    impactAt !== undefined &&
+    pv.phase !== 'Bound' &&
+    !isReleasedSince(pv, { since: impactAt, now: Date.parse(impactAt) })
+  )
+    return `${pv.name} has not been in use since ${pv.phaseSince ?? ''}, long before the incident start`;
+  const rival = traces.find(
+    ({ id, disk, time }) =>
+      disk !== ec2VolumeIdOf(pv.handle) && isOld(time, impactAt) && (id === disk || time > (pv.createdAt ?? '')),
+  );
+  return rival && `${rival.id} has the tags of one of these claims too, and may have later data than ${pv.name}`;
+}
+
+function askWhich(claim: ExpectedClaim, because: string, all: readonly PvFacts[]): Planned {
+  const choices = all.map(
+    (pv) => `if ${pv.name} (made ${pv.createdAt ?? '?'}) is right: --choose ${labelOf(claim)}=${pv.name}`,
+  );
+  return { effect: 'blocked', because, next: ['see all that survived: drctl volumes', ...choices] };
 }
 
 /** Once its claimRef names the new claim, only this note tells a later look that the volume is the one of the earlier name. */

@@ -26,14 +26,24 @@ it.each<[string, KubeObject[], RegExp]>([
   [
     'has no volume, though the new one has',
     [pvObject({ claim: 'store/files', handle: 'vol-0' })],
-    /^no PersistentVolume/,
+    /but no PersistentVolume/,
   ],
-  ['has only one from after the incident start', [since], /^no PersistentVolume from before/],
-  ['has two', [old, pvObject({ name: 'pv-1', claim: 'shop/uploads', handle: 'vol-1' })], /^2 PersistentVolumes/],
+  ['has only one from after the incident start', [since], /but no PersistentVolume from before/],
+  ['has two', [old, pvObject({ name: 'pv-1', claim: 'shop/uploads', handle: 'vol-1' })], /but 2 PersistentVolumes/],
   [
     'is still in use',
     [pvObject({ claim: 'shop/uploads', handle: 'vol-0', phase: 'Bound' }), claimObject({ name: 'uploads' })],
     /shop\/uploads/,
+  ],
+  [
+    'was given up long ago',
+    [pvObject({ claim: 'shop/uploads', phaseSince: '2026-10-01T00:00:00Z' })],
+    /has not been in use/,
+  ],
+  [
+    'would displace a volume of the new one',
+    [old, pvObject({ name: 'pv-1', claim: 'store/files', handle: 'vol-1' })],
+    /of its own/,
   ],
 ])('stops where the earlier name %s', async (_what, objects, because) => {
   expect(blockedBecause(await plan(objects))).toMatch(because);
@@ -41,4 +51,20 @@ it.each<[string, KubeObject[], RegExp]>([
 
 it('stops at a slip in the name of the new claim', async () => {
   expect(blockedBecause(await plan([old], { flies: 'shop/uploads' }))).toContain('"from" names flies');
+});
+
+it('stops where a disk without a PersistentVolume, or a snapshot of another disk, has the tags of the earlier name', async () => {
+  const [own, other] = [ec2VolumeFor('vol-0', 'uploads'), ec2VolumeFor('vol-1', 'uploads')];
+  const snapshot = {
+    id: 'snap-1',
+    volumeId: 'vol-1',
+    state: 'completed',
+    startTime: '2026-11-19T00:00:00Z',
+    tags: other.tags,
+  };
+  const input = { namespace: 'store', claims: ['files'], from: { files: 'shop/uploads' } };
+  for (const still of [{ volumes: [own, other] }, { volumes: [own], snapshots: [snapshot] }])
+    expect(blockedBecause(await planIn(pvRebind, input, { objects: [nodeObject(), old], ...still }, IMPACT))).toContain(
+      'may have later data',
+    );
 });
