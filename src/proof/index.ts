@@ -19,7 +19,7 @@ import { connectionFindings } from './connections.ts';
 import { type Scratch, workloadIn } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
-import { missingFindings } from './missing.ts';
+import { missingFindings, onlySnapshotted } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { successorsOf } from './successors.ts';
 import { vanishedFindings } from './volumes-before.ts';
@@ -177,7 +177,7 @@ async function claimsIn(
     ...(cloud && { cloud }),
     ...(since !== undefined && { since }),
   });
-  return [...vanishedFindings(own, place, givenUp), ...missing, ...stand];
+  return [...vanishedFindings(own, place, givenUp), ...missing, ...onlySnapshotted(place, said), ...stand];
 }
 
 /** Kubernetes cuts its times off to whole seconds. */

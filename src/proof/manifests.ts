@@ -1,6 +1,6 @@
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
 import { type DumpedClaim, dumpedClaimsIn } from '../inventory/dumped-claims.ts';
-import { fieldOf, numberAt } from '../inventory/fields.ts';
+import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { isDrctlError } from '../model/errors.ts';
@@ -24,6 +24,8 @@ export interface FromManifests {
   readonly volumes: readonly string[];
   /** The claims that these name. */
   readonly dumped: readonly DumpedClaim[];
+  /** Claims of which they have a VolumeSnapshot. Without a namespace where the manifest names none. */
+  readonly snapshotted: readonly { readonly namespace: string | undefined; readonly name: string }[];
   /** Some pod of them mounts a claim. */
   readonly mountClaims: boolean;
   /** Claims that their pods name, also those of jobs that do not run now. */
@@ -53,6 +55,10 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
     dumped: dumpedClaimsIn(objects),
+    snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {
+      const name = textAt(spec, 'source', 'persistentVolumeClaimName');
+      return kind === 'VolumeSnapshot' && name !== undefined ? [{ namespace, name }] : [];
+    }),
     mountClaims: /"(?:claimName|volumeClaimTemplates)"/.test(specs),
     claimNames: new Set([...specs.matchAll(/"claimName":"([^"]+)"/g)].map(([, name = '']) => name)),
   };

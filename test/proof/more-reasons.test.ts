@@ -89,3 +89,14 @@ it('tells of data that is there and that no claim has, although all else is as i
     expect.stringContaining('Claim shop/data-db-1 is not back'),
   ]);
 });
+
+it('misses a claim of which the manifests have only a VolumeSnapshot', async () => {
+  const text = ['data-db-0', 'data-db-1']
+    .map(
+      (name) =>
+        `---\n{apiVersion: snapshot.storage.k8s.io/v1, kind: VolumeSnapshot, metadata: {name: ${name}}, spec: {source: {persistentVolumeClaimName: ${name}}}}\n`,
+    )
+    .join('');
+  const found = await look({ ...WELL, files: [{ path: '/m/a.yaml', text }] }, ['/m']);
+  expect(wrongIn(found)).toEqual([expect.stringContaining('Claim shop/data-db-1 is not there')]);
+});

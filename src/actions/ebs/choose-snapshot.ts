@@ -20,6 +20,8 @@ export interface Choice {
   readonly disk?: CloudVolume;
   /** Somebody else has made that volume since the disaster, from another snapshot. */
   readonly isCopy?: true;
+  /** That volume has no tags of the claim, and the snapshot was taken of it. */
+  readonly isSource?: true;
 }
 
 /**
@@ -44,6 +46,8 @@ export function choiceFor(claim: ExpectedClaim, all: readonly OwnedSnapshot[], s
 function choiceAmong(claim: ExpectedClaim, own: readonly OwnedSnapshot[], { impactAt }: Situation): Choice {
   const named = own.find(({ snapshot }) => snapshot.id === claim.chosen)?.snapshot;
   if (named) return { claim, only: named };
+  // no other one takes the place of what a person has chosen: pv/rebind says that it is not found
+  if (claim.chosen !== undefined) return { claim };
   const snapshots = own.map(({ snapshot }) => snapshot);
   const usable = own.filter(({ snapshot }) => isOfOldVolume(snapshot, snapshots, impactAt));
   const isSure = usable.some(({ owner }) => owner.is === 'target');
@@ -107,7 +111,7 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
   const disk = first?.disk;
   const strange = only && others.length === 0 && !disk ? only.clusters : [];
   const why = disk
-    ? leftText(disk, of, only, first.isCopy)
+    ? leftText(disk, of, only, first)
     : strange.length > 0
       ? `the only snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
       : others.length > 0
@@ -135,8 +139,10 @@ function leftText(
   { id, snapshotId }: CloudVolume,
   of: string,
   rival: CloudSnapshot | undefined,
-  isCopy = false,
+  { isCopy, isSource }: Choice,
 ): string {
+  if (isSource)
+    return `${rival?.id ?? ''} is a snapshot of ${of}. Its volume ${id} is still there, with what was written later`;
   return isCopy
     ? `volume ${id} has the tags of ${of}. Somebody made it from ${snapshotId ?? ''} after the incident start, perhaps for another cluster. ${rival?.id ?? ''} is a snapshot of this claim too`
     : `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;

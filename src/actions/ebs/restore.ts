@@ -1,6 +1,7 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
-import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
+import { isThere, type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
+import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { laterCopies } from '../../inventory/later-life.ts';
@@ -39,6 +40,8 @@ interface Seen {
   readonly snapshots: readonly OwnedSnapshot[];
   /** Those that name another cluster, and may be of this one all the same. */
   readonly moved: readonly OwnedSnapshot[];
+  /** Disks that are still there, of which snapshots without tags were taken. */
+  readonly sources: readonly CloudVolume[];
   /** The manifests of the namespace. */
   readonly objects: readonly KubeObject[];
 }
@@ -85,13 +88,19 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
     ...untagged,
   ];
-  return { survey: seen, expected, snapshots: all, moved: await perhapsMoved(tagged, world, situation), objects: here };
+  const ids = [...new Set(untagged.map(({ snapshot }) => snapshot.volumeId))];
+  const sources = ids.length === 0 ? [] : (await world.cloud.volumes({ ids })).filter(isThere);
+  const moved = await perhapsMoved(tagged, world, situation);
+  return { survey: seen, expected, snapshots: all, moved, sources, objects: here };
 }
 
-/** Also those for which a person has chosen something. A volume of another driver counts as old. */
+/** Those that have no PersistentVolume on an old disk, or on one of another driver; and those for which a person has chosen something. */
 function withoutOldVolume(claims: readonly ExpectedClaim[], seen: Survey, situation: Situation): ExpectedClaim[] {
-  const others = seen.volumes.flatMap(({ claim, handle }) => (claim && !ec2VolumeIdOf(handle) ? claim.name : []));
-  const kept = new Set([...oldDisksIn(seen, situation).keys(), ...others]);
+  const old = new Set([...oldDisksIn(seen, situation).values()].map(({ id }) => id));
+  const isKept = (id: string | undefined): boolean => id === undefined || old.has(id);
+  const kept = new Set(
+    seen.volumes.flatMap(({ claim, handle }) => (claim && isKept(ec2VolumeIdOf(handle)) ? claim.name : [])),
+  );
   return claims.filter(({ name, chosen }) => chosen !== undefined || !kept.has(name));
 }
 
@@ -206,7 +215,9 @@ function lookThrough(
       return chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen)) ? [claim] : [];
     return candidates.length === setAside.length ? [claim] : [];
   });
-  const choices = without.map((claim) => choiceFor(claim, [...seen.snapshots, ...seen.moved], situation));
+  const choices = without.flatMap((claim) =>
+    besideSource(choiceFor(claim, [...seen.snapshots, ...seen.moved], situation), seen),
+  );
   const found = choices.flatMap(({ claim, only }): Found[] => (only ? [{ claim, snapshot: only }] : []));
   const unclear = [
     ...choices.filter(({ several, pending }) => several ?? pending),
@@ -228,6 +239,15 @@ function lookThrough(
     ...matches.flatMap((match) => newerText(match, seen, situation)),
   ];
   return { found, unclear, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
+}
+
+/** The disk has later data than its snapshot. Where a PersistentVolume of the manifests names it, pv/rebuild takes it. */
+function besideSource(choice: Choice, { sources, objects }: Seen): Choice[] {
+  const { claim, only } = choice;
+  const disk = sources.find(({ id }) => id === only?.volumeId);
+  if (!only || !disk || claim.chosen !== undefined) return [choice];
+  const isDumped = dumpedClaimsIn(objects).some((one) => one.disk === disk.id);
+  return isDumped ? [] : [{ claim, several: [only], disk, isSource: true }];
 }
 
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */

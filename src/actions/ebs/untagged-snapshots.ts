@@ -36,11 +36,14 @@ export async function untaggedSnapshots(
   const live = claims.length === 0 ? [] : await csiObjects(namespace, world.kube(endpoint));
   const byCsi = claimsOfContents(namespace, [...manifests, ...live]);
   const chosen = new Map(claims.flatMap(({ chosen, name }) => (chosen?.startsWith('snap-') ? [[chosen, name]] : [])));
-  const [from, ids] = [[...byDisk.keys()], [...new Set([...byCsi.keys(), ...chosen.keys()])]];
-  const found = await Promise.all([
-    from.length === 0 ? [] : world.cloud.snapshots({ from }),
-    ids.length === 0 ? [] : world.cloud.snapshots({ ids }),
-  ]);
+  const ids = [...new Set([...byCsi.keys(), ...chosen.keys()])];
+  const named = ids.length === 0 ? [] : await world.cloud.snapshots({ ids });
+  // one snapshot tells which disk the claim had, and that disk may have later ones
+  for (const { id, volumeId, isCopied } of named) {
+    const name = byCsi.get(id);
+    if (name !== undefined && !isCopied && !byDisk.has(volumeId)) byDisk.set(volumeId, name);
+  }
+  const found = [named, byDisk.size === 0 ? [] : await world.cloud.snapshots({ from: [...byDisk.keys()] })];
   const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined =>
     madeFor.name === undefined ? (chosen.get(id) ?? byCsi.get(id) ?? byDisk.get(volumeId)) : undefined;
   return [...new Map(found.flat().map((one) => [one.id, one])).values()].flatMap((one): OwnedSnapshot[] => {
@@ -74,7 +77,7 @@ function claimsOfContents(namespace: string, objects: readonly KubeObject[]): Ma
         return [];
       const own = snapshots
         .get(ref('name') ?? '')
-        ?.find(({ metadata: { uid } }) => uid === undefined || uid === ref('uid'));
+        ?.find(({ metadata: { uid } }) => uid === undefined || uid === (ref('uid') ?? uid));
       const claim = textAt(own, 'spec', 'source', 'persistentVolumeClaimName');
       return claim === undefined ? [] : [[id, claim] as const];
     }),

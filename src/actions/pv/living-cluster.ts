@@ -21,12 +21,16 @@ export function heldElsewhere({ id, attachments }: CloudVolume, nodes: Survey['n
 }
 
 /** Of those that hold disks of the survey, and are no nodes. */
-export async function machinesOff({ cloud, nodes }: Survey, world: ReadWorld): Promise<string[]> {
-  const ids = new Set(cloud?.volumes.flatMap((disk) => heldElsewhere(disk, nodes)).map(({ instance }) => instance));
-  return ids.size === 0 ? [] : (await world.cloud.instances([...ids])).filter(isOff).map(({ id }) => id);
+export function machinesOff({ cloud, nodes }: Survey, world: ReadWorld): Promise<string[]> {
+  return offAmong(cloud?.volumes.flatMap((disk) => heldElsewhere(disk, nodes)) ?? [], world);
 }
 
-/** Disks of the clusters that a person calls lost, whatever their namespace, that are in use. */
+async function offAmong(held: readonly HeldDisk[], { cloud }: ReadWorld): Promise<string[]> {
+  const ids = [...new Set(held.map(({ instance }) => instance))];
+  return ids.length === 0 ? [] : (await cloud.instances(ids)).filter(isOff).map(({ id }) => id);
+}
+
+/** Disks of the clusters that a person calls lost, whatever their namespace, on machines that may run. */
 export async function usedByLost(
   world: ReadWorld,
   { cluster }: Situation,
@@ -38,9 +42,11 @@ export async function usedByLost(
     if (isDrctlError(error, 'NotConfigured')) return [];
     throw error;
   });
-  return all
+  const held = all
     .filter(({ clusters }) => clusters.some((name) => lost.includes(name)))
     .flatMap((disk) => heldElsewhere(disk, nodes));
+  const off = await offAmong(held, world);
+  return held.filter(({ instance }) => !off.includes(instance));
 }
 
 /** A cluster that lives deletes disks with its claims, also those that were given to this one. */

@@ -40,6 +40,8 @@ interface Seen {
   readonly used: readonly HeldDisk[];
   /** Machines that hold disks, and are off. */
   readonly off: readonly string[];
+  /** The dumped volumes, by the name of their claim in this namespace. */
+  readonly earlier: ReadonlyMap<string, KubeObject>;
 }
 
 /**
@@ -98,6 +100,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     classes,
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
+    earlier: new Map(
+      dumped.flatMap((one) => {
+        const { claim } = pvFactsOf(one);
+        return claim?.namespace === given.namespace ? [[claim.name, one] as const] : [];
+      }),
+    ),
     off: await machinesOff(seen, world),
     over: pvs.filter((pv) => isDisk(pv) && dumped.some((one) => pvFactsOf(one).handle === pv.handle)),
   };
@@ -272,14 +280,20 @@ function askWhich({ claim }: Match, names: readonly string[]): Planned {
 function blockedByMachine(held: readonly HeldDisk[], { off, survey }: Seen): Planned {
   // a step with ebs/detach before this one ends that
   const mayEnd = held.every(({ id, instance }) => off.includes(instance) && !survey.cloud?.unclear?.includes(id));
-  const [first] = held;
+  // one that may run is the worse
+  const first = held.find(({ instance }) => !off.includes(instance)) ?? held[0];
+  const { id = '', instance = '' } = first ?? {};
   const more = held.length > 1 ? ` (and ${held.length - 1} more)` : '';
+  const detach = `aws ec2 detach-volume --volume-id ${id}`;
+  const isOff = off.includes(instance);
   return {
     effect: 'blocked',
-    because: `${first?.id ?? ''} is in use by ${first?.instance ?? ''}, which is no node of this cluster${more}: it may belong to a cluster that is well`,
+    because: isOff
+      ? `${id} is attached to ${instance}, which is off, and no node of this cluster${more}`
+      : `${id} is in use by ${instance}, which is no node of this cluster${more}: it may belong to a cluster that is well`,
     next: [
-      `see whose machine it is: aws ec2 describe-instances --instance-ids ${first?.instance ?? ''}`,
-      `if that machine is of the lost cluster: aws ec2 detach-volume --volume-id ${first?.id ?? ''}`,
+      `see whose machine it is: aws ec2 describe-instances --instance-ids ${instance}`,
+      `if that machine is of the lost cluster${isOff ? '' : ', stop it first: it may write to the disk. Then'}: ${detach}`,
     ],
     ...(!mayEnd && { lasting: true }),
   };
@@ -288,7 +302,7 @@ function blockedByMachine(held: readonly HeldDisk[], { off, survey }: Seen): Pla
 function manifestOf(
   { claim, live }: Match,
   { disk, dump }: Bare,
-  { classes, databases }: Seen,
+  { classes, databases, earlier }: Seen,
   taken: ReadonlySet<string>,
 ) {
   if (dump) return keptOf(dump, claim);
@@ -302,7 +316,7 @@ function manifestOf(
     ...(claim.volumeMode === undefined && volumeMode !== undefined && { volumeMode }),
     ...(claim.storageClass === undefined && storageClass !== undefined && { storageClass }),
   };
-  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName });
+  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, earlier.get(claim.name));
 }
 
 /** One that is written by hand often names no claim: its claim names it. */

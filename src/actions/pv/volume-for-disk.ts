@@ -1,6 +1,7 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
-import { ZONE_KEY } from '../../inventory/persistent-volume.ts';
+import { textsAt } from '../../inventory/fields.ts';
+import { pvFactsOf, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -11,13 +12,15 @@ const EBS_CSI = 'ebs.csi.aws.com';
 /**
  * The PersistentVolume of a disk, as its provisioner made it. The disk tells size and zone. Filesystem or block, class, mount options
  * and access modes are not in its tags: the claim's manifest and its class say them, or nobody does, and the text says what is missing.
- * A disk that is taken for a filesystem, and is none, would be formatted.
+ * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a dump of the claim's volume on another disk:
+ * a copy of that disk has its filesystem, whatever the class says today.
  */
 export function volumeForDisk(
   disk: CloudVolume,
   claim: ExpectedClaim,
   classes: readonly ClassFacts[],
   names: Names,
+  earlier?: KubeObject,
 ): KubeObject | string {
   const { namespace, name } = claim;
   // every claim that anybody wrote says how it is accessed
@@ -32,7 +35,9 @@ export function volumeForDisk(
   if (!isEbs(named.provisioner))
     return `how ${disk.id} can be used: class "${named.name}", which ${namespace}/${name} asks for, is of ${named.provisioner}`;
   const driver = named.provisioner === IN_TREE_EBS ? EBS_CSI : named.provisioner;
-  const volumeMode = claim.volumeMode ?? 'Filesystem';
+  const was = earlier && disk.snapshotId !== undefined ? pvFactsOf(earlier) : undefined;
+  const volumeMode = was?.volumeMode ?? claim.volumeMode ?? 'Filesystem';
+  const mountOptions = was ? textsAt(earlier, 'spec', 'mountOptions') : named.mountOptions;
   const zone = { key: ZONE_KEY, operator: 'In', values: [disk.zone] };
   return {
     apiVersion: 'v1',
@@ -44,12 +49,12 @@ export function volumeForDisk(
       volumeMode,
       persistentVolumeReclaimPolicy: 'Retain',
       storageClassName: named.name,
-      ...(named.mountOptions.length > 0 && { mountOptions: named.mountOptions }),
+      ...(mountOptions.length > 0 && { mountOptions }),
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name },
       csi: {
         driver,
         volumeHandle: disk.id,
-        ...(volumeMode === 'Filesystem' && { fsType: named.fsType ?? 'ext4' }),
+        ...(volumeMode === 'Filesystem' && { fsType: was?.fsType ?? named.fsType ?? 'ext4' }),
       },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [zone] }] } },
     },

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { nodeObject } from '../../inventory/objects.ts';
-import { changesIn, planIn } from '../planning.ts';
+import { ec2Volume, nodeObject } from '../../inventory/objects.ts';
+import type { Still } from '../../inventory/still-world.ts';
+import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const apiVersion = 'snapshot.storage.k8s.io/v1';
 const taken = (uid: string): KubeObject => ({
@@ -38,4 +39,33 @@ it.each<[string, KubeObject[], Record<string, string>, Record<string, string>, n
     choices,
   });
   expect(planned.effect === 'changes' ? changesIn(planned) : []).toHaveLength(disks);
+});
+
+const snapshot = (id: string, day: number, tags = {}) => ({
+  id,
+  volumeId: 'vol-9',
+  state: 'completed',
+  startTime: `2026-11-${day}T03:00:00Z`,
+  tags,
+});
+const plan = (still: Still, choices = {}) =>
+  planIn(
+    ebsRestore,
+    { namespace: 'shop', claims: ['db'] },
+    { objects: [nodeObject(), taken('u-1'), content()], ...still },
+    { impactAt: '2026-11-20T10:00:00Z', choices },
+  );
+
+it('takes the newest snapshot of the disk that a VolumeSnapshot leads to', async () => {
+  const planned = await plan({ snapshots: [snapshot('snap-1', 18), snapshot('snap-2', 19)] });
+  expect(changesIn(planned)).toMatchObject([{ body: { snapshotId: 'snap-2' } }]);
+});
+
+it('asks where that disk is still there', async () => {
+  const planned = await plan({ snapshots: [snapshot('snap-1', 18)], volumes: [ec2Volume('vol-9', { tags: {} })] });
+  expect(blockedBecause(planned)).toContain('Its volume vol-9 is still there');
+});
+
+it('takes no other snapshot in the place of a chosen one that is not there', async () => {
+  expect((await plan({ snapshots: [snapshot('snap-1', 18)] }, { 'shop/db': 'snap-7' })).effect).toBe('satisfied');
 });
