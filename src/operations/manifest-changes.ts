@@ -202,13 +202,7 @@ async function judgedChanges(
       [
         // an object without data is made again as it was
         ...handedOver.filter(({ takes }) => takes !== undefined),
-        ...moved.map((one) =>
-          prunedOf(
-            one.before,
-            values.get(one.before),
-            `it is known by another identity now${mayBeSame(one) ? ', if its kind has a namespace' : ''}`,
-          ),
-        ),
+        ...moved.map((one) => prunedOf(one.before, values.get(one.before), mayBeSame(one) ? PERHAPS_MOVED : MOVED)),
         ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
         ...remade.pruned,
@@ -273,6 +267,8 @@ function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
 const NOT_DEPLOYED = 'nothing deploys it any more';
 const ELSEWHERE = 'it goes to another cluster, and its data does not go with it';
 const OR_OWN_CHART = ', unless its chart makes it in another way';
+const MOVED = 'it is known by another identity now';
+const PERHAPS_MOVED = `${MOVED}, if its kind has a namespace`;
 const GONE = 'its manifest is gone';
 const LEFT_BEHIND = 'nothing deploys its manifest any more';
 

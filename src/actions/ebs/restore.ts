@@ -18,6 +18,7 @@ import { digestOf, shortDigest } from '../../model/digest.ts';
 import { OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from '../pv/wanted-claims.ts';
 import {
@@ -30,7 +31,7 @@ import {
 } from './choose-snapshot.ts';
 import { diskReads } from './disks.ts';
 import { isOwnCopy } from './own-copies.ts';
-import { untaggedReads, untaggedSnapshots } from './untagged-snapshots.ts';
+import { csiObjects, untaggedSnapshots } from './untagged-snapshots.ts';
 import { zoneFor } from './zones.ts';
 
 interface Seen {
@@ -44,7 +45,11 @@ interface Seen {
   readonly sources: readonly CloudVolume[];
   /** The manifests of the namespace. */
   readonly objects: readonly KubeObject[];
+  readonly unread?: string;
 }
+
+const UNREAD =
+  'You may not list VolumeSnapshots and their contents. So drctl does not know of a snapshot that only they tie to a claim';
 
 /**
  * The volumes had policy Delete and are gone; snapshots of them are left. Each claim without any volume gets a new one, from the newest
@@ -58,11 +63,13 @@ export const ebsRestore = defineAction<ReadWorld, Wanted, Seen>({
   touches: ({ namespace }) => [
     { endpoint: 'aws', verbs: ['CreateVolume', 'CreateTags'], kinds: ['Volume', 'Snapshot'], worst: 'safe' },
     ...diskReads(namespace),
-    ...untaggedReads(namespace),
   ],
   manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
-  plan,
+  plan(given, seen, situation) {
+    const planned = plan(given, seen, situation);
+    return planned.effect === 'blocked' ? planned : { ...planned, ...mindOf(seen.unread, planned.mind) };
+  },
 });
 
 async function observe(given: Wanted, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
@@ -81,8 +88,10 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   );
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
+  const open = withoutOldVolume(expected, seen, situation);
+  const live = seen.cloud && open.length > 0 ? await csiObjects(given.namespace, world.kube(endpoint)) : [];
   const untagged = seen.cloud
-    ? await untaggedSnapshots(given.namespace, withoutOldVolume(expected, seen, situation), objects, world, situation)
+    ? await untaggedSnapshots(given.namespace, open, [...objects, ...(live ?? [])], world)
     : [];
   const all = [
     ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
@@ -91,7 +100,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const ids = [...new Set(untagged.map(({ snapshot }) => snapshot.volumeId))];
   const sources = ids.length === 0 ? [] : (await world.cloud.volumes({ ids })).filter(isThere);
   const moved = await perhapsMoved(tagged, world, situation);
-  return { survey: seen, expected, snapshots: all, moved, sources, objects: here };
+  return { survey: seen, expected, snapshots: all, moved, sources, objects: here, ...(!live && { unread: UNREAD }) };
 }
 
 /** Those that have no PersistentVolume on an old disk, or on one of another driver; and those for which a person has chosen something. */

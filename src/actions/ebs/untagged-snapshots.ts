@@ -2,39 +2,25 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { textAt } from '../../inventory/fields.ts';
-import type { Situation } from '../../model/action.ts';
-import type { Scope } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
-import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
-import { onEitherCluster } from '../scopes.ts';
+import { isForbidden, type KubeObject, type KubeReader, type ReadWorld } from '../../ports/read-world.ts';
 
 const API = 'snapshot.storage.k8s.io/v1';
-
-export function untaggedReads(namespace: string): Scope[] {
-  const read = { verbs: [], worst: 'safe', atMost: 0 } as const;
-  return [
-    ...onEitherCluster({ ...read, kinds: ['VolumeSnapshotContent'] }),
-    ...onEitherCluster({ ...read, kinds: ['VolumeSnapshot'], namespaces: [namespace] }),
-  ];
-}
 
 /**
  * Snapshots that something else than their tags ties to a claim, each as if it had these tags. A PersistentVolume of the manifests names the
  * disk, a VolumeSnapshot names the claim, or a person has chosen the snapshot. Nothing counts against a tag: ids are easily mixed up.
- * `claims` are those that may need one.
+ * `objects` are the manifests, and what `csiObjects` has read.
  */
 export async function untaggedSnapshots(
   namespace: string,
   claims: readonly ExpectedClaim[],
-  manifests: readonly KubeObject[],
+  objects: readonly KubeObject[],
   world: ReadWorld,
-  { endpoint }: Situation,
 ): Promise<OwnedSnapshot[]> {
-  const dumped = dumpedClaimsIn(manifests).filter((one) => one.namespace === namespace);
+  const dumped = dumpedClaimsIn(objects).filter((one) => one.namespace === namespace);
   const byDisk = new Map(dumped.flatMap(({ disk, name }) => (disk === undefined ? [] : [[disk, name] as const])));
-  // a recovery whose disks are all there needs no right to read these
-  const live = claims.length === 0 ? [] : await csiObjects(namespace, world.kube(endpoint));
-  const byCsi = claimsOfContents(namespace, [...manifests, ...live]);
+  const byCsi = claimsOfContents(namespace, objects);
   const chosen = new Map(claims.flatMap(({ chosen, name }) => (chosen?.startsWith('snap-') ? [[chosen, name]] : [])));
   const ids = [...new Set([...byCsi.keys(), ...chosen.keys()])];
   const named = ids.length === 0 ? [] : await world.cloud.snapshots({ ids });
@@ -52,10 +38,16 @@ export async function untaggedSnapshots(
   });
 }
 
-async function csiObjects(namespace: string, kube: KubeReader): Promise<KubeObject[]> {
+/** Undefined where they may not be listed. `target rbac` does not ask for that right: many clusters do not have these kinds. */
+export async function csiObjects(namespace: string, kube: KubeReader): Promise<KubeObject[] | undefined> {
   if ((await kube.resource(API, 'VolumeSnapshotContent')) === undefined) return [];
   const lists = [kube.list(API, 'VolumeSnapshot', { namespace }), kube.list(API, 'VolumeSnapshotContent')];
-  return (await Promise.all(lists)).flat();
+  try {
+    return (await Promise.all(lists)).flat();
+  } catch (error) {
+    if (isForbidden(error)) return undefined;
+    throw error;
+  }
 }
 
 /**

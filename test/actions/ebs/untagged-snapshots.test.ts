@@ -69,3 +69,8 @@ it('asks where that disk is still there', async () => {
 it('takes no other snapshot in the place of a chosen one that is not there', async () => {
   expect((await plan({ snapshots: [snapshot('snap-1', 18)] }, { 'shop/db': 'snap-7' })).effect).toBe('satisfied');
 });
+
+it('says so where it may not list VolumeSnapshots', async () => {
+  const planned = await plan({ snapshots: [snapshot('snap-1', 18)], forbidden: ['VolumeSnapshotContent'] });
+  expect(planned).toMatchObject({ effect: 'satisfied', mind: expect.stringContaining('You may not list') });
+});
