@@ -191,7 +191,7 @@ function ofFlux(one: Manifest, spec: JsonObject, label = labelOf(one)): Deployme
       cascades: fluxCascades(spec),
       ...(isTrue(spec['force']) && { forces: true }),
       server: cluster === undefined ? (one.owner?.server ?? '') : `the cluster of Secret ${cluster}`,
-      home: homeOf(one) || homeFolder(`${path}/`),
+      home: homeOf(one) || (isWithParent(one, path) ? '' : homeFolder(`${path}/`)),
       ...((label !== labelOf(one) || deploysItself(one, path)) && { begins: normalize(`${path}/`) }),
       ...(isManaged(one.owner) && { parent: one.owner.label }),
       ...clusterOf(one),
@@ -317,4 +317,13 @@ export function filledIn(text: string, variables: JsonObject): string {
     (whole, name: string, otherwise?: string) =>
       textOf(variables[name]) ?? (otherwise === undefined ? whole : filledIn(otherwise, variables)),
   );
+}
+
+/**
+ * It lies in `clusters/NAME/` itself, and a Flux from elsewhere deploys it: then it is in the cluster of that Flux. Such folders hold the
+ * clusters of a database, for example. With `kubeConfig`, or a variable in its path, it may well stand for a cluster.
+ */
+function isWithParent({ file, owner, deploys }: Manifest, path: string): boolean {
+  const isLocal = mapOf(deploys?.['spec'])['kubeConfig'] === undefined && !path.includes('${');
+  return owner?.tool === 'flux' && isLocal && homeFolder(file) !== '';
 }

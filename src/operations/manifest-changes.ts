@@ -274,7 +274,13 @@ const LEFT_BEHIND = 'nothing deploys its manifest any more';
 
 function redirected(kept: readonly Move[], surroundings: Surroundings): RedirectedApplication[] {
   const both = kept.filter(
-    ({ after: one }) => one.group === 'argoproj.io' && one.kind === 'Application' && one.name !== PATCHED_NAME,
+    // of one in a template that is not rendered, only the name is known
+    ({ before, after: one }) =>
+      one.group === 'argoproj.io' &&
+      one.kind === 'Application' &&
+      one.name !== PATCHED_NAME &&
+      before.deploys &&
+      one.deploys,
   );
   return [...Map.groupBy(both, (one) => identityKey(one.after, surroundings)).values()].flatMap((moves) => {
     const targets = (side: 'before' | 'after'): Defined[] =>

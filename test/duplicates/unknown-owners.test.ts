@@ -1,7 +1,17 @@
 import { expect, it } from 'vitest';
 import { notJudgedTexts } from '../../src/cli/render/duplicates-changes.ts';
 import { duplicatesText } from '../../src/cli/render/duplicates.ts';
-import { application, changesOf, commitIn, flux, folderOf, manifest, reportIn, type Files } from './folder.ts';
+import {
+  application,
+  changesOf,
+  commitIn,
+  findingsOf,
+  flux,
+  folderOf,
+  manifest,
+  reportIn,
+  type Files,
+} from './folder.ts';
 
 const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
 const settings = (name: string, extra?: string) => manifest('v1', 'ConfigMap', name, 'shop', extra);
@@ -152,4 +162,29 @@ it.each([
   });
   const { changes } = await reportOn({ ...set('{name: shop}'), 'apps/shop/claim.yaml': claim }, set(members));
   expect(changes?.unaccounted).toHaveLength(count);
+});
+
+it('folders of database clusters that one Flux deploys are one cluster', async () => {
+  const member = (name: string) => ({
+    [`apps/db/clusters/${name}/ks.yaml`]: flux(name, `./apps/db/clusters/${name}/app`),
+    [`apps/db/clusters/${name}/app/namespace.yaml`]: manifest('v1', 'Namespace', 'shop'),
+  });
+  const files = {
+    'flux/apps.yaml': flux('apps', './apps'),
+    'apps/kustomization.yaml': listing('db/clusters/orders/ks.yaml', 'db/clusters/users/ks.yaml'),
+    ...member('orders'),
+    ...member('users'),
+  };
+  expect(await findingsOf(files)).toEqual([expect.stringMatching(/^duplicate Namespace shop/)]);
+});
+
+it('an Application that moves into a template is not said to get another source', async () => {
+  const rest = { 'root.yaml': application('root', 'apps'), 'shop/claim.yaml': claim };
+  const chart = {
+    'apps/Chart.yaml': 'apiVersion: v2\nname: apps\nversion: 1.0.0\n',
+    'apps/templates/shop.yaml': application('shop', 'shop').replace(/repoURL: .*/, 'repoURL: {{ .Values.repo }}'),
+  };
+  expect(await changesOf({ ...rest, 'apps/shop.yaml': application('shop', 'shop') }, { ...rest, ...chart })).toEqual(
+    [],
+  );
 });

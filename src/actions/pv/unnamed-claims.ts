@@ -52,7 +52,7 @@ export function waitingText({ volumes }: Survey): string {
   if (names.length < waiting.length || names.length > CHOICES)
     return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;
   const choices = waiting.map(({ name, claim }) => `--choose ${claim.namespace}/${claim.name}=${name}`);
-  return `volumes wait for claims that no manifest has. To bring them back: ${choices.toSorted().join(' ')}`;
+  return `volumes wait for claims that no manifest has. A choice skips the checks of age, so look at them first. If each is right: ${choices.toSorted().join(' ')}`;
 }
 
 /** Claims that a program had made, or members that Git no longer has: their volumes wait, and the step leaves them where they are. */
