@@ -78,10 +78,15 @@ export function prunedOf(manifest: Manifest, content: unknown, because: string, 
 }
 
 /** Where the owner is not known, a mark must keep the object from each tool that the input uses. If it uses none, the mark tells which one it is. */
-function guardAgainstAll({ owner, toolsAround }: Manifest, value: unknown, isOwnerDeleted: boolean): Guard | undefined {
+function guardAgainstAll(
+  { owner, toolsAround, unrendered }: Manifest,
+  value: unknown,
+  isOwnerDeleted: boolean,
+): Guard | undefined {
   if (isManaged(owner)) return guardOf(value, owner, isOwnerDeleted);
   const guards = (toolsAround ?? (['argocd', 'flux'] as const)).map((tool) =>
-    guardOf(value, { tool, label: '' }, isOwnerDeleted),
+    // Flux leaves a chart to Helm, which does not read the marks of a Kustomization
+    tool === 'flux' && unrendered ? undefined : guardOf(value, { tool, label: '' }, isOwnerDeleted),
   );
   return toolsAround && guards.includes(undefined) ? undefined : guards.find((one) => one !== undefined);
 }

@@ -246,7 +246,8 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;
   const name = `${claim.namespace}/${claim.name}`;
-  if (isPointed && (!at.byHand.has(pv.name) || at.chosen.has(name))) return { state: 'ok', text: OLD };
+  if (isPointed && !isProvisioned(pv) && (!at.byHand.has(pv.name) || at.chosen.has(name)))
+    return { state: 'ok', text: OLD };
   const text = `${pv.name} of claim ${name} was made at ${createdAt || 'an unknown time'}, and may be new and empty. No cloud was asked about its disk`;
   return { state: 'unseen', text };
 }

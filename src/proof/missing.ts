@@ -124,7 +124,7 @@ function leftAside({ namespace, claims, volumes, disks, since, isSaid, setAside 
     .map(({ name }) => name);
   if (names.length === 0) return [];
   const which = `${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
-  const text = `What was written to ${which}, made after the incident start, is still there, and no claim has it`;
+  const text = `What was written to ${which} after the incident start is still there. No claim uses that data`;
   return [{ state: 'ok', text, exchanged: text }];
 }
 

@@ -188,3 +188,14 @@ it('an Application that moves into a template is not said to get another source'
     [],
   );
 });
+
+it('the mark of a Kustomization keeps nothing in the template of a chart', async () => {
+  const before = {
+    'boot/flux.yaml': flux('apps', './apps'),
+    'apps/release.yaml': `${manifest('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'shop', 'shop')}spec: {chart: {spec: {chart: ./charts/shop}}}\n`,
+    'charts/shop/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
+    'charts/shop/templates/all.yaml': `${claim}  annotations: {${FLUX}}\n---\n${settings('a')}`,
+  };
+  const { changes } = await reportOn(before, { 'charts/shop/templates/all.yaml': settings('a') });
+  expect(changes?.pruned.map(({ manifest: { name }, guard }) => [name, guard])).toEqual([['data', undefined]]);
+});

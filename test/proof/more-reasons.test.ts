@@ -100,3 +100,20 @@ it('misses a claim of which the manifests have only a VolumeSnapshot', async () 
   const found = await look({ ...WELL, files: [{ path: '/m/a.yaml', text }] }, ['/m']);
   expect(wrongIn(found)).toEqual([expect.stringContaining('Claim shop/data-db-1 is not there')]);
 });
+
+it('a volume that was provisioned since the disaster is not old, also where its claim has lost the mark of the binder', async () => {
+  const pv = pvObject({
+    name: 'pvc-new',
+    claim: 'shop/data-db-0',
+    uid: 'new',
+    phase: 'Bound',
+    driver: 'rbd.csi.ceph.com',
+    handle: 'image',
+  });
+  const objects = [
+    { ...pv, metadata: { ...pv.metadata, creationTimestamp: AFTER } },
+    claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'pvc-new' }),
+    readyPod('db-0'),
+  ];
+  expect(wrongIn(await look({ objects, noCloud: true }))).toEqual([expect.stringContaining('may be new and empty')]);
+});

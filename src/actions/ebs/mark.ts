@@ -25,7 +25,7 @@ type Input = z.infer<typeof input>;
 
 interface Seen extends NamespaceDisks {
   readonly only?: readonly string[];
-  /** Ids of disks of which a claim is on a copy. */
+  /** Ids of disks that were copied. A claim uses the copy. */
   readonly copied: readonly string[];
 }
 

@@ -48,8 +48,7 @@ interface Seen {
   readonly unread?: string;
 }
 
-const UNREAD =
-  'You may not list VolumeSnapshots and their contents. So drctl does not know of a snapshot that only they tie to a claim';
+const UNREAD = 'You may not list VolumeSnapshots and their contents. So drctl may miss a snapshot that has newer data';
 
 /**
  * The volumes had policy Delete and are gone; snapshots of them are left. Each claim without any volume gets a new one, from the newest

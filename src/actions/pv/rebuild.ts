@@ -280,7 +280,7 @@ function askWhich({ claim }: Match, names: readonly string[]): Planned {
 function blockedByMachine(held: readonly HeldDisk[], { off, survey }: Seen): Planned {
   // a step with ebs/detach before this one ends that
   const mayEnd = held.every(({ id, instance }) => off.includes(instance) && !survey.cloud?.unclear?.includes(id));
-  // one that may run is the worse
+  // a machine that may run is named first
   const first = held.find(({ instance }) => !off.includes(instance)) ?? held[0];
   const { id = '', instance = '' } = first ?? {};
   const more = held.length > 1 ? ` (and ${held.length - 1} more)` : '';

@@ -3,6 +3,7 @@ import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { detachVolume, ec2Detach } from '../../../src/changes/ec2-detach.ts';
+import { GO, stop } from '../../../src/changes/kube-target.ts';
 import { ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { type Still, stillWorld } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
@@ -19,13 +20,14 @@ const guard = (still: Still) => ec2Detach.guard?.(detachVolume('vol-0', 'i-1'), 
 
 it.each(['stopped', 'terminated'])('takes a disk from a machine that is %s', async (state) => {
   expect(changesIn(await plan(world(state)))).toEqual([detachVolume('vol-0', 'i-1')]);
+  expect(await guard(world(state))).toEqual(GO);
 });
 
 it.each(['running', 'pending', 'stopping', 'shutting-down', undefined])(
   'takes none from one that is %s, also if that is so only since the plan',
   async (state) => {
     expect((await plan(world(state))).effect).toBe('satisfied');
-    expect(await guard(world(state))).not.toEqual(await guard(world('stopped')));
+    expect(await guard(world(state))).toEqual(stop(`Machine i-1 is ${state ?? 'not listed'}`));
   },
 );
 
