@@ -208,15 +208,15 @@ describe('a list', () => {
     ]);
   });
 
-  test('is reduced page by page to what is asked for, without the book of who wrote which field', async () => {
+  test('is reduced page by page to what is asked for, and of a volume only the names of its writers are kept', async () => {
     const list = pvList(['a', 'b']);
-    const written = { ...list, items: list.items.map((one) => ({ ...one, metadata: { ...one.metadata, managedFields: [{}] } })) }; // prettier-ignore
+    const written = { ...list, items: list.items.map((one) => ({ ...one, metadata: { ...one.metadata, managedFields: [{ manager: 'Terraform', fieldsV1: {} }] } })) }; // prettier-ignore
     await using at = await getting(
       (seen, response) =>
       reply(response, 200, seen.query.get('continue') === null ? { ...written, metadata: { continue: 'x' } } : pvList(['c'])), // prettier-ignore
     );
-    const keys = await at.kube.facts('v1', 'PersistentVolume', {}, ({ kind, metadata }) => [kind, ...Object.keys(metadata)]); // prettier-ignore
-    expect(keys).toEqual(Array.from({ length: 3 }, () => ['PersistentVolume', 'name', 'uid']));
+    const writers = await at.kube.facts('v1', 'PersistentVolume', {}, ({ metadata }) => metadata['managedFields']);
+    expect(writers).toEqual([[{ manager: 'Terraform' }], [{ manager: 'Terraform' }], undefined]);
   });
 
   test('fact 32: starts over when its token expires, and never mixes two states', async () => {

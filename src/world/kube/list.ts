@@ -60,7 +60,7 @@ function selectorsOf({ labelSelector, fieldSelector }: KubeListOptions): Record<
 
 /**
  * Items of a list carry neither apiVersion nor kind: they get the list's. Who wrote which field is half of many an object
- * and nothing that a planner looks at in a list: it is left behind.
+ * and is left behind. Of a PersistentVolume the names of the writers stay: only they tell that Terraform will write its policy back.
  */
 function* itemsOf(list: JsonObject, { apiVersion, kind }: KubeResource, what: string): Generator<KubeObject> {
   const { items, kind: listKind } = list;
@@ -71,7 +71,11 @@ function* itemsOf(list: JsonObject, { apiVersion, kind }: KubeResource, what: st
   for (const item of items ?? []) {
     const named = isJsonObject(item) && isJsonObject(item['metadata']) && typeof item['metadata']['name'] === 'string';
     if (!named) throw new CannotSee(what, broken('an item of the list has no name'));
-    const { managedFields: _, ...metadata } = item['metadata'] as JsonObject;
+    const { managedFields, ...rest } = item['metadata'] as JsonObject;
+    const writers = kind === 'PersistentVolume' && Array.isArray(managedFields) ? managedFields : undefined;
+    const metadata = writers
+      ? { ...rest, managedFields: writers.filter(isJsonObject).map(({ manager }) => ({ manager })) }
+      : rest;
     yield { ...item, apiVersion, kind, metadata } as unknown as KubeObject;
   }
 }
