@@ -1,6 +1,7 @@
 import { isJsonObject, type Json } from '../model/json.ts';
 import { knownKind, type KubeKind } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
+import type { Target } from '../model/target.ts';
 import { textAt } from '../inventory/fields.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 
@@ -28,33 +29,57 @@ export async function findKinds(
     if (known) kinds.set(one.kind, [...(kinds.get(one.kind) ?? []), known]);
     else open.push([key, one]);
   }
-  const served = await servedKinds(open, target, tools);
+  const served =
+    (await servedKinds(
+      open.map(([, one]) => one),
+      target,
+      tools,
+    )) ?? [];
   for (const [index, [, { kind }]] of open.entries())
     if (served[index]) kinds.set(kind, [...(kinds.get(kind) ?? []), served[index]]);
   return { kinds, unknown: open.filter((_, index) => served[index] === undefined).map(([key]) => key) };
 }
 
-async function servedKinds(
-  open: readonly (readonly [string, Named])[],
+/** False only if that cluster says so. */
+export async function mayServe(
+  kind: Named,
   target: string | undefined,
   tools: Pick<Toolbox, 'targets' | 'openWorld'>,
-): Promise<readonly (KubeKind | undefined)[]> {
+): Promise<boolean> {
+  const served = await servedKinds([kind], target, tools);
+  return served === undefined || served[0] !== undefined;
+}
+
+/** Undefined where no cluster has answered. */
+async function servedKinds(
+  open: readonly Named[],
+  target: string | undefined,
+  tools: Pick<Toolbox, 'targets' | 'openWorld'>,
+): Promise<readonly (KubeKind | undefined)[] | undefined> {
   if (open.length === 0) return [];
   const all = tools.targets.list();
   const asked = target === undefined ? (all.length === 1 ? all[0] : undefined) : tools.targets.find(target);
-  if (!asked) return [];
-  const { world, close } = await tools.openWorld(asked, {});
+  if (!asked) return undefined;
+  return askedOf(asked, open, tools).catch((error: unknown) => {
+    // Nobody named it: a cluster that does not answer only leaves the kind unknown.
+    if (target === undefined) return undefined;
+    throw error;
+  });
+}
+
+async function askedOf(
+  target: Target,
+  open: readonly Named[],
+  tools: Pick<Toolbox, 'openWorld'>,
+): Promise<(KubeKind | undefined)[]> {
+  const { world, close } = await tools.openWorld(target, {});
   try {
     return await Promise.all(
-      open.map(async ([, { apiVersion, kind }]) => {
+      open.map(async ({ apiVersion, kind }) => {
         const found = await world.kube('cluster').resource(apiVersion, kind);
         return found && { group: groupOf(apiVersion), resource: found.resource, namespaced: found.namespaced };
       }),
     );
-  } catch (error) {
-    // Nobody named it: a cluster that does not answer only leaves the kind unknown.
-    if (target === undefined) return [];
-    throw error;
   } finally {
     await close();
   }

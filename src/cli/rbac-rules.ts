@@ -70,23 +70,29 @@ function rulesFor(scopes: readonly Scope[], kinds: Kinds): Rule[] {
   }));
 }
 
+/** What a runbook's steps say of the rights that they need. */
+export interface Needs {
+  readonly scopes: readonly Scope[];
+  readonly kinds: Kinds;
+  /** Namespaces that the runbook itself makes again. */
+  readonly remade: ReadonlySet<string>;
+  /** Namespaces whose VolumeSnapshots are read. None on a cluster that does not have that kind. */
+  readonly snapshotted: readonly string[];
+  readonly unknown: readonly string[];
+}
+
+const SNAPSHOT_KINDS = ['VolumeSnapshot', 'VolumeSnapshotContent'];
+
 /**
  * A Role in each namespace that the steps name; a ClusterRole for what belongs to none, for reads over all, and for the
  * namespaces that the runbook makes again (docs/decisions, "rights in a deleted namespace").
  */
-export function rolesOf(
-  {
-    scopes,
-    kinds,
-    remade,
-  }: { readonly scopes: readonly Scope[]; readonly kinds: Kinds; readonly remade: ReadonlySet<string> },
-  runbook: string,
-  user: string,
-): Json[] {
+export function rolesOf({ scopes, kinds, remade, snapshotted }: Needs, runbook: string, user: string): Json[] {
   const name = `drctl-${runbook}`;
   const everywhere: Scope[] = [];
   const within = new Map<string, Scope[]>();
-  for (const scope of scopes)
+  const snapshots = snapshotted.map((one) => ({ ...ALWAYS, kinds: SNAPSHOT_KINDS, namespaces: [one] }));
+  for (const scope of [...scopes, ...snapshots])
     for (const kind of scope.kinds) {
       const only = { ...scope, kinds: [kind] };
       const isNamespaced = knownAs(kind, kinds).some(({ namespaced }) => namespaced);

@@ -4,15 +4,16 @@ import type { Scope } from '../model/change.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { parseYaml } from '../model/yaml.ts';
 import { textAt } from '../inventory/fields.ts';
+import { CONTENT } from '../inventory/volume-snapshots.ts';
 import { expressionsOf } from '../engine/planning/cel.ts';
 import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { checkedThrough } from '../engine/planning/proxy-reads.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
-import { findKinds } from './rbac-kinds.ts';
+import { findKinds, mayServe } from './rbac-kinds.ts';
 import { missingRoles } from './rbac-missing.ts';
-import { rolesOf, type Kinds } from './rbac-rules.ts';
+import { rolesOf, type Needs } from './rbac-rules.ts';
 import { givenParameters, parametersFile, targetOf, type ParameterFlags } from './session-flags.ts';
 import { policyOf, wire } from './wire.ts';
 import { yamlOf } from '../model/kubectl-yaml.ts';
@@ -49,15 +50,6 @@ function printMissing(roles: readonly Json[], json: boolean): void {
   else process.stdout.write(roles.map((role) => yamlOf(role)).join('---\n'));
 }
 
-/** What a runbook's steps say of the rights that they need. */
-interface Needs {
-  readonly scopes: readonly Scope[];
-  readonly kinds: Kinds;
-  /** Namespaces that the runbook itself makes again. */
-  readonly remade: ReadonlySet<string>;
-  readonly unknown: readonly string[];
-}
-
 /** The least rights that a runbook needs, from what its actions may touch: Kubernetes roles, and an IAM policy. */
 export async function rbac(flags: RbacFlags): Promise<void> {
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
@@ -89,6 +81,7 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
   const baseDir = tools.shipped.has(flags.runbook) ? process.cwd() : loaded.baseDir;
   const scopes: Scope[] = [];
   const objects: Json[] = [];
+  const recovered: string[] = [];
   for (const step of runbook.phases.flatMap((phase) => [...phase.steps])) {
     const action = tools.actions.get(step.uses);
     const instances = instancesOf(step, env, expressions);
@@ -105,10 +98,12 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
           `warning: step ${instance.id}: its manifests cannot be read here, so its rule is over every kind; narrow it by hand\n`,
         );
       scopes.push(...touched);
+      if (action.recovers) recovered.push(action.recovers(rendered.value));
     }
   }
   const remade = objects.filter(isNamespace).flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
-  return { scopes, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
+  const snapshotted = recovered.length > 0 && (await mayServe(CONTENT, flags.target, tools)) ? recovered : [];
+  return { scopes, snapshotted, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
 }
 
 /** All objects in manifests that can be read here, the members of a list each by itself. */

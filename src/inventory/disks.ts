@@ -9,7 +9,7 @@ import { isChosenFor } from './choices.ts';
 import { clusterNamesOf, diskOwnerOf, type ClusterNames, type DiskOwner } from './disk-owner.ts';
 import { pvFactsOf, type PvFacts } from './persistent-volume.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
-import { claimsOfContents, csiObjects } from './volume-snapshots.ts';
+import { claimsByContent, csiObjects } from './volume-snapshots.ts';
 
 export interface Disk {
   readonly volume: CloudVolume;
@@ -144,19 +144,19 @@ export async function snapshotsOfAnyCluster(
 
 /** The driver writes no claim on the snapshots that it takes. These get the one that their VolumeSnapshot names, as if it were a tag. */
 export async function snapshotsByCsi(
-  namespace: string,
+  namespace: string | undefined,
   kube: KubeReader,
   cloud: CloudReader,
 ): Promise<CloudSnapshot[]> {
-  const claims = claimsOfContents(namespace, (await csiObjects(namespace, kube)) ?? []);
+  const claims = claimsByContent((await csiObjects(namespace, kube)) ?? []);
   if (claims.size === 0) return [];
   const found = await cloud.snapshots({ ids: [...claims.keys()] }).catch((error: unknown) => {
     if (isDrctlError(error, 'NotConfigured')) return [];
     throw error;
   });
   return found.flatMap((one) => {
-    const name = claims.get(one.id);
-    return name === undefined || one.madeFor.namespace !== undefined ? [] : { ...one, madeFor: { namespace, name } };
+    const madeFor = claims.get(one.id);
+    return madeFor === undefined || one.madeFor.namespace !== undefined ? [] : { ...one, madeFor };
   });
 }
 

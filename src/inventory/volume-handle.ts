@@ -68,6 +68,11 @@ export function inTreeSourceOf(
   const [driver, fields] = Object.entries(SOURCES).find(([source]) => fieldOf(spec, source) !== undefined) ?? [];
   if (driver === undefined || fields === undefined) return undefined;
   const parts = fields.map((field) => fieldOf(spec, driver, field)).filter((value) => value !== undefined);
-  const at = node !== undefined && ['local', 'hostPath'].includes(driver) ? [node] : [];
+  const at = node !== undefined && isOfNode(driver) ? [node] : [];
   return { driver, handle: `${driver}/${[...at, ...parts.map(String)].join(':')}` };
+}
+
+/** Whether volumes of this driver are folders or devices of one node. */
+export function isOfNode(driver: string | undefined): boolean {
+  return driver === 'local' || driver === 'hostPath';
 }

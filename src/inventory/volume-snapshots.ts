@@ -1,15 +1,16 @@
 import { isForbidden, type KubeObject, type KubeReader } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
 
-const API = 'snapshot.storage.k8s.io/v1';
+export const CONTENT = { apiVersion: 'snapshot.storage.k8s.io/v1', kind: 'VolumeSnapshotContent' };
 
-/**
- * The VolumeSnapshots of a namespace, and all contents. Undefined where they may not be listed. `target rbac` does not ask for that right: many
- * clusters do not have these kinds.
- */
-export async function csiObjects(namespace: string, kube: KubeReader): Promise<KubeObject[] | undefined> {
-  if ((await kube.resource(API, 'VolumeSnapshotContent')) === undefined) return [];
-  const lists = [kube.list(API, 'VolumeSnapshot', { namespace }), kube.list(API, 'VolumeSnapshotContent')];
+/** The VolumeSnapshots of a namespace, or of all, and all contents. Undefined where they may not be listed. */
+export async function csiObjects(namespace: string | undefined, kube: KubeReader): Promise<KubeObject[] | undefined> {
+  const { apiVersion, kind } = CONTENT;
+  if ((await kube.resource(apiVersion, kind)) === undefined) return [];
+  const lists = [
+    kube.list(apiVersion, 'VolumeSnapshot', namespace === undefined ? {} : { namespace }),
+    kube.list(apiVersion, kind),
+  ];
   try {
     return (await Promise.all(lists)).flat();
   } catch (error) {
@@ -52,5 +53,15 @@ export function claimsOfContents(namespace: string, objects: readonly KubeObject
       const claim = textAt(own, 'spec', 'source', 'persistentVolumeClaimName');
       return claim === undefined ? [] : [[id, claim] as const];
     }),
+  );
+}
+
+/** The same of every namespace that has a VolumeSnapshot among the objects. */
+export function claimsByContent(objects: readonly KubeObject[]): Map<string, { namespace: string; name: string }> {
+  const places = Map.groupBy(objects, (one) => one.metadata.namespace ?? refOf(one, 'namespace') ?? '');
+  return new Map(
+    [...places].flatMap(([namespace, own]) =>
+      [...claimsOfContents(namespace, own)].map(([id, name]) => [id, { namespace, name }] as const),
+    ),
   );
 }

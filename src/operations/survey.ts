@@ -1,4 +1,5 @@
 import { emptyCopies } from '../inventory/copies.ts';
+import { snapshotsByCsi } from '../inventory/disks.ts';
 import { inventoryOf, type InventoryRow } from '../inventory/inventory.ts';
 import { laterThanDisks } from '../inventory/later-life.ts';
 import { survey as surveyWorld } from '../inventory/survey.ts';
@@ -35,7 +36,13 @@ export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openW
     const rows = inventoryOf(found);
     const copies = found.cloud ? await emptyCopies(found.cloud.volumes, world.cloud, impactAt) : new Set<string>();
     const madeFor = namespace === undefined ? 'any' : { namespace };
-    const later = laterThanDisks(found, found.cloud ? await world.cloud.snapshots({ madeFor }) : [], impactAt);
+    const snapshots = found.cloud
+      ? await Promise.all([
+          world.cloud.snapshots({ madeFor }),
+          snapshotsByCsi(namespace, world.kube('cluster'), world.cloud),
+        ])
+      : [];
+    const later = laterThanDisks(found, snapshots.flat(), impactAt);
     const when = { copies, later, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
     const verdicts = verdictsOf(rows, found, when);
     const strayed = new Set(found.strayed?.map(({ name }) => name));

@@ -3,7 +3,7 @@ import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
-import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
+import { ec2VolumeIdOf, isOfNode } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
 import { diskOf, type Ground, type Indexed, indexOf, isSince, isYoung } from './ground.ts';
 import { besideSnapshot } from './other-snapshots.ts';
@@ -264,6 +264,11 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;
   const name = `${claim.namespace}/${claim.name}`;
+  // the kubelet makes a folder that is not there, and a new machine may have the name of the old one: a ready pod shows nothing
+  if (isOfNode(pv.driver) && !at.chosen.has(name) && !at.before.get(claim.name)?.map(diskOf).includes(diskOf(pv))) {
+    const text = `${pv.name} of claim ${name} is new, and is a folder of ${pv.node === undefined ? 'a node' : `node ${pv.node}`}. Nobody has looked whether the data is in it. If it is: --choose ${name}=${pv.name}`;
+    return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
+  }
   if (isPointed && !isProvisioned(pv) && (!at.byHand.has(pv.name) || at.chosen.has(name)))
     return { state: 'ok', text: OLD };
   const text = `${pv.name} of claim ${name} was made at ${createdAt || 'an unknown time'}, and may be new and empty. No cloud was asked about its disk`;

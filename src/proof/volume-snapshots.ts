@@ -15,13 +15,22 @@ interface Place {
   readonly since: string | undefined;
 }
 
-/** Data of which only VolumeSnapshots tell. Of those in the cluster only the ones of the last days count, and none if they may not be listed. */
+/** Data of which only VolumeSnapshots tell. Of those in the cluster only the ones of the last days count. */
 export async function snapshotFindings(place: Place, said: FromManifests, kube: KubeReader): Promise<Finding[]> {
   const { namespace, since } = place;
-  const all = since === undefined ? [] : ((await csiObjects(namespace, kube)) ?? []);
+  const all = since === undefined ? [] : await csiObjects(namespace, kube);
+  if (!all) return [...withoutClaim(place, said, []), unread(namespace)];
   const isLate = ({ metadata }: KubeObject): boolean =>
     Date.parse(metadata.creationTimestamp ?? '') > Date.parse(since ?? '') - RECENT;
   return [...withoutClaim(place, said, all.filter(isLate)), ...orphans(place, all, isLate)];
+}
+
+function unread(namespace: string): Finding {
+  return {
+    state: 'unseen',
+    text: `You may not list VolumeSnapshots and their contents. One of them may be all that is left of a claim of ${namespace}: ask somebody who may`,
+    look: `kubectl get volumesnapshots,volumesnapshotcontents -n ${namespace}`,
+  };
 }
 
 function withoutClaim(

@@ -351,3 +351,18 @@ test('target rbac says where it can tell nothing narrower than every kind', asyn
   assertCode(found, 0);
   expect(found.stderr).toContain('step foundation: its manifests cannot be read here');
 });
+
+test('target rbac asks for VolumeSnapshots in the namespace that is recovered, unless the cluster has no such kind', async () => {
+  const readsIn = ({ stdout }: Ended): string[] =>
+    (JSON.parse(stdout) as NamedRoles).roles.flatMap(({ metadata: { namespace = '*' }, rules = [] }) =>
+      rules.flatMap(({ resources: [one = ''] }) => (one.startsWith('volumesnapshot') ? `${namespace} ${one}` : [])),
+    );
+  const args = [...RBAC, `manifests=${MANIFESTS}`, '--within-namespaces'];
+  expect(readsIn(await run(args))).toEqual(['* volumesnapshotcontents', 'shop volumesnapshots']);
+  const place = await Place.open();
+  try {
+    expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([]);
+  } finally {
+    await place.close();
+  }
+});

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { prove } from '../../src/proof/index.ts';
 import { claimObject, pvObject } from '../inventory/objects.ts';
@@ -117,3 +118,26 @@ it('a volume that was provisioned since the disaster is not old, also where its 
   ];
   expect(wrongIn(await look({ objects, noCloud: true }))).toEqual([expect.stringContaining('may be new and empty')]);
 });
+
+it.each(['hostPath', 'local'])(
+  'a %s volume that is new shows nothing by a ready pod, until a person has looked',
+  async (source) => {
+    const pv = pvObject({ name: 'pv-0', claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
+    const { csi: _, ...spec } = pv['spec'] as JsonObject;
+    const folder = {
+      ...pv,
+      metadata: { ...pv.metadata, creationTimestamp: AFTER },
+      spec: { ...spec, [source]: { path: '/data' } },
+    };
+    const still = {
+      objects: [folder, claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'pv-0' }), readyPod('db-0')],
+      noCloud: true,
+    };
+    expect(wrongIn(await look(still))).toEqual([
+      expect.stringContaining('Nobody has looked whether the data is in it'),
+    ]);
+    const places = [{ endpoint: 'cluster', namespace: 'shop' }] as const;
+    const chosen = { places, manifests: [], since: SINCE, chosen: ['shop/data-db-0'] };
+    expect(wrongIn(await prove(chosen, stillWorld(still)))).toEqual([]);
+  },
+);

@@ -33,3 +33,8 @@ it.each([
   };
   expect(wrongIn(await look({ ...WELL, objects: [...(WELL.objects ?? []), content] }))).toHaveLength(doubts);
 });
+
+it('VolumeSnapshots that may not be listed are not taken for none', async () => {
+  const wrong = wrongIn(await look({ ...WELL, forbidden: ['VolumeSnapshotContent'] }));
+  expect(wrong).toEqual([expect.stringMatching(/^unseen: You may not list VolumeSnapshots/)]);
+});

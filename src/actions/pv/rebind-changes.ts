@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../../inventory/claim.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import {
   BOUND_BY_CONTROLLER,
@@ -250,5 +251,8 @@ export function claimRef(
 
 /** The claim was made since the disaster, and not by drctl: so nobody has looked whether its volume is the right one. */
 export function isBoundByHand(live: ClaimFacts | undefined, { impactAt }: Situation): boolean {
-  return live !== undefined && isMadeAfter(live.createdAt, impactAt) && live.annotations[STEP_ANNOTATION] === undefined;
+  if (!live || !isMadeAfter(live.createdAt, impactAt)) return false;
+  // a dump of a claim that drctl has made in an earlier recovery brings the mark along
+  const isCopied = live.annotations[LAST_APPLIED]?.includes(STEP_ANNOTATION);
+  return live.annotations[STEP_ANNOTATION] === undefined || isCopied === true;
 }

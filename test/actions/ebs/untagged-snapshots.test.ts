@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { guardLabel, type Override } from '../../../src/model/action.ts';
+import { LAST_APPLIED } from '../../../src/inventory/deployed.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { claimObject, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import type { Still } from '../../inventory/still-world.ts';
@@ -115,6 +116,17 @@ it.each<[string, KubeObject[], string]>([
   ['reserved', [pvObject({ claim: 'shop/db', uid: undefined, phase: 'Available', phaseSince: LATER })], 'blocked'],
   ['bound by hand', [bound, claimMade({})], 'blocked'],
   ['bound by drctl, which has looked', [bound, claimMade({ 'drctl/rebind': 'prod-eu/rebind' })], 'satisfied'],
+  [
+    'bound from the dump of an earlier recovery',
+    [
+      bound,
+      claimMade({
+        'drctl/rebind': 'prod-eu/rebind',
+        [LAST_APPLIED]: '{"metadata":{"annotations":{"drctl/rebind":"prod-eu/rebind"}}}',
+      }),
+    ],
+    'blocked',
+  ],
   ['released', [pvObject({ claim: 'shop/db', phaseSince: LATER })], 'satisfied'],
 ])(
   'an old volume that was %s since the incident start, beside a VolumeSnapshot of a later disk',
