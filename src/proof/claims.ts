@@ -29,10 +29,21 @@ export function claimFindings(ground: Ground): Finding[] {
   const text = `${good.length} of ${used.length} claims of ${namespace} are Bound${how}${notesOn(used, indexed)}`;
   return [
     ...found.filter((one) => one.state !== 'ok'),
+    ...besideData(used, found, indexed),
     ...withoutVolume(claims, indexed),
     ...leftWaiting(claims, indexed),
     ...(good.length > 0 ? [{ state: 'ok' as const, text, ...lossIn(used, indexed) }] : []),
   ];
+}
+
+/** A pod works on a claim that began empty, and an old volume came back that none uses: an operator has given its members other names. */
+function besideData(claims: readonly ClaimFacts[], found: readonly Finding[], at: Indexed): Finding[] {
+  const saying = (text: string): ClaimFacts[] => claims.filter((_, index) => found[index]?.text === text);
+  const empty = saying(EMPTY).find(({ name }) => at.mounted.has(name));
+  const idle = saying(OLD).find(({ name, createdAt = '' }) => !at.mounted.has(name) && isYoung(createdAt, at));
+  if (!empty || !idle) return [];
+  const text = `A pod runs on claim ${empty.namespace}/${empty.name}, which began empty, and no pod uses ${idle.name}, which has old data`;
+  return [{ state: 'bad', text, look: `kubectl describe pvc -n ${idle.namespace} ${empty.name} ${idle.name}` }];
 }
 
 function isWanted({ name, volumeName }: ClaimFacts, { mounted, waiting }: Indexed): boolean {

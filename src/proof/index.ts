@@ -21,6 +21,7 @@ import { foreignDisks } from './foreign-disks.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
+import { releaseFindings } from './releases.ts';
 import { successorsOf } from './successors.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
@@ -143,7 +144,16 @@ async function claimsIn(
     from === undefined
       ? []
       : await missingFindings(
-          { ...place, strays, disks: cloud, dumped: said.dumped, since: from, isSaid: since !== undefined, setAside },
+          {
+            ...place,
+            strays,
+            disks: cloud,
+            dumped: said.dumped,
+            since: from,
+            isSaid: since !== undefined,
+            setAside,
+            givenUp,
+          },
           world.cloud,
         );
   const sources = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
@@ -254,7 +264,8 @@ async function workloadsIn(
         kube,
       )
     : connectionFindings({ namespace, workloads: listed, pods, claims }, said, kube);
-  return [...idle.map((one) => withoutPods(one, namespace)), ...(await connections), ...found];
+  const others = await Promise.all([releaseFindings(namespace, said.releases, kube), connections]);
+  return [...idle.map((one) => withoutPods(one, namespace)), ...others.flat(), ...found];
 }
 
 /** Operators name pods after their resource. So do charts for its neighbours: `db-web` and the Job `db-migrate` are no pods of `db`. */

@@ -20,6 +20,8 @@ export interface FromManifests {
   readonly meant: readonly Meant[];
   readonly databases: readonly Resource[];
   readonly services: readonly Meant[];
+  /** Of Flux. */
+  readonly releases: readonly KubeObject[];
   /** Names of their PersistentVolumes. */
   readonly volumes: readonly string[];
   /** The claims that these name. */
@@ -53,6 +55,9 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
       .filter((one) => isOfDatabase(one.apiVersion, one.kind) || asksForStorage(one) || isBareSet(one))
       .map((one) => ({ ...meantBy(one), wantsPods: wantsPods(one), keepsData: keepsData(one) })),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
+    releases: objects.filter(
+      ({ apiVersion, kind }) => kind === 'HelmRelease' && apiVersion.startsWith('helm.toolkit.fluxcd.io/'),
+    ),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
     dumped: dumpedClaimsIn(objects),
     snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {

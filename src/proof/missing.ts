@@ -25,6 +25,8 @@ interface Place {
   readonly isSaid: boolean;
   /** Handles of the volumes that this run has set aside: it tells of them itself. */
   readonly setAside: readonly string[];
+  /** Claims, with their namespace, that a person has given up. */
+  readonly givenUp: readonly string[];
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -79,14 +81,14 @@ function onlyDumped({ namespace, claims, volumes, dumped }: Place): Finding[] {
 }
 
 /** Made after the time that a person gave, and in use until a later one: the disaster began later, or somebody has set it aside. */
-function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumped }: Place): Finding[] {
+function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumped, givenUp }: Place): Finding[] {
   if (!isSaid) return [];
   const there = new Set([...claims, ...dumped.filter((one) => one.namespace === namespace)].map(({ name }) => name));
   return volumes
     .filter(({ claim, phase }) => phase !== 'Bound' && claim?.namespace === namespace && !there.has(claim.name))
     .filter((pv) => isSince(pv.createdAt ?? '', { since }) && isReleasedSince(pv, { since, now }))
     .map((pv) => ({
-      state: 'unseen',
+      state: givenUp.includes(`${namespace}/${pv.claim?.name ?? ''}`) ? 'ok' : 'unseen',
       text: `${pv.name} was made after ${since}, and used by claim ${namespace}/${pv.claim?.name ?? ''}, which is not there. If the disaster began later, its data is missing`,
       look: `kubectl describe pv ${pv.name}`,
     }));

@@ -147,6 +147,14 @@ describe('what an earlier step may still change', () => {
     ]);
   });
 
+  it('a blocked step is not known behind another one, unless it protects, or nothing before it can help', () => {
+    const behind = (one: PlannedStep) => effects([phase('p', [], step('a', 'blocked'), one)])[1]?.[1];
+    expect(behind(step('b', 'blocked'))).toBe('unknown');
+    expect(behind({ ...step('b', 'blocked'), protects: true })).toBe('blocked');
+    expect(behind({ ...step('b', 'blocked'), lasting: true })).toBe('blocked');
+    expect(behind(step('b', 'satisfied'))).toBe('satisfied');
+  });
+
   it('stays as it is where the two do not meet, and in a lane beside it', () => {
     const apart = (one: PlannedStep) => (one.id === 'a' ? boxes() : [scope({ kinds: ['Jar'] })]);
     expect(effects([phase('p', [], moving, step('b', 'satisfied'))], apart)[1]).toEqual(['b', 'satisfied', undefined]);

@@ -141,3 +141,37 @@ it.each(['hostPath', 'local'])(
     expect(wrongIn(await prove(chosen, stillWorld(still)))).toEqual([]);
   },
 );
+
+it.each([
+  [undefined, ['bad: HelmRelease shop/db is not ready: Flux has not installed it']],
+  [
+    { type: 'Ready', status: 'False', message: 'invalid ownership' },
+    ['bad: HelmRelease shop/db is not ready: invalid ownership'],
+  ],
+  [{ type: 'Ready', status: 'True' }, []],
+])('a HelmRelease of the manifests with the condition %j', async (ready, wrong) => {
+  const release = {
+    apiVersion: 'helm.toolkit.fluxcd.io/v2',
+    kind: 'HelmRelease',
+    metadata: { name: 'db', namespace: 'shop' },
+  };
+  const objects = [claim, volume, { ...release, status: { conditions: ready ? [ready] : [] } }];
+  const files = [{ path: '/m/all.json', text: JSON.stringify(release) }];
+  expect(wrongIn(await look({ ...WELL, objects, files }, ['/m']))).toEqual(wrong);
+});
+
+it('a pod on a claim that was given up is not in order beside old data that no pod uses', async () => {
+  const young = (one: KubeObject): KubeObject => ({ ...one, metadata: { ...one.metadata, creationTimestamp: AFTER } });
+  const objects = [
+    young(claim),
+    young(volume),
+    readyPod('db-0'),
+    young(claimObject({ name: 'data-x7kq', uid: 'x', volumeName: 'pv-x' })),
+    pvObject({ name: 'pv-x', handle: 'vol-x', claim: 'shop/data-x7kq', uid: 'x', phase: 'Bound' }),
+  ];
+  const world = stillWorld({ objects, volumes: [disk('vol-0', { createTime: AFTER }), disk('vol-x')] });
+  const places = [{ endpoint: 'cluster', namespace: 'shop' }] as const;
+  expect(wrongIn(await prove({ places, manifests: [], since: SINCE, givenUp: ['shop/data-db-0'] }, world))).toEqual([
+    'bad: A pod runs on claim shop/data-db-0, which began empty, and no pod uses data-x7kq, which has old data',
+  ]);
+});

@@ -17,6 +17,7 @@ import { applyInput, type ApplyInput } from './apply-input.ts';
 import { conflictGuard, observeApply, type ApplySeen, type Wanted } from './apply-observe.ts';
 import { besides, holds, merged, partOf, sameForServer } from './compare.ts';
 import { placeholderText } from './placeholders.ts';
+import { emptyGuard } from './empty-claims.ts';
 import { tierOf } from './order.ts';
 
 /** A directory of manifests, stripped of its former life, in an order in which each finds what it needs. Never deletes. */
@@ -184,8 +185,9 @@ function refusals(given: ApplyInput, seen: ApplySeen, about: string | undefined)
   const rows = seen.wanted.flatMap((one) =>
     findings(one, given, seen).map((found): Refusal => ({ key: one.key, file: one.file, ...found })),
   );
-  const empty = seen.wouldBeEmpty.map(({ claim, volume, set }) => ({
+  const empty = seen.wouldBeEmpty.map(({ claim, volume, set, isNew }) => ({
     key: set,
+    ...(isNew && { guard: emptyGuard({ claim, volume }) }),
     text: `${set} would start on new, empty volumes: ${claim} is not there, but ${volume} waits for it; pv/rebind comes first`,
     next: [
       about === undefined || claim.startsWith(`${about}/`)

@@ -1,8 +1,11 @@
+import { isMadeAfter } from '../../inventory/lately.ts';
+import { isProvisioned } from '../../inventory/new-volumes.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { inUseAt } from '../../inventory/operators/in-use.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
-import type { Situation } from '../../model/action.ts';
+import { type Guard, isOverridden, type Situation } from '../../model/action.ts';
+import { digestOf } from '../../model/digest.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { claimsIn } from '../pv/expected-claims.ts';
 
@@ -11,6 +14,8 @@ export interface EmptyClaim {
   readonly claim: string;
   readonly volume: string;
   readonly set: string;
+  /** A provisioner made the volume after the incident start. */
+  readonly isNew: boolean;
 }
 
 interface Begun {
@@ -34,13 +39,27 @@ export async function emptyClaims(
   ]);
   const there = new Set(living.flat().map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name}`));
   const volumes = withOwners(pvs, await straysIn(spaces, pvs, world, situation));
-  return makers.flatMap(({ key, object }) => {
-    const own = operatorOf(object) ? ofDatabase(object, volumes, situation) : ofSet(object, volumes);
-    return own.flatMap(({ name, claim }) => {
-      const label = `${claim?.namespace ?? ''}/${claim?.name ?? ''}`;
-      return there.has(label) ? [] : [{ claim: label, volume: name, set: key }];
-    });
+  const found = makers.flatMap(({ key, object }) => {
+    const isDatabase = operatorOf(object) !== undefined;
+    const own = isDatabase ? ofDatabase(object, volumes, situation) : ofSet(object, volumes);
+    const isNew = (pv: PvFacts): boolean => isProvisioned(pv) && isMadeAfter(pv.createdAt, situation.impactAt);
+    // a database with claims on old volumes does not miss the members of a second life that began empty
+    const hasOld = isDatabase && own.some((pv) => there.has(labelOf(pv)) && pv.phase === 'Bound' && !isNew(pv));
+    return own
+      .filter((pv) => !there.has(labelOf(pv)) && !(hasOld && isNew(pv)))
+      .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv) }));
   });
+  return found.filter((one) => !one.isNew || !isOverridden(emptyGuard(one), situation));
+}
+
+/** A person who has given a claim up may leave the volume that it got after the disaster. */
+export function emptyGuard({ claim, volume }: Pick<EmptyClaim, 'claim' | 'volume'>): Guard {
+  const means = 'If it is to begin empty, and that new volume is not needed';
+  return { name: 'new-volume', object: claim, evidence: digestOf({ volume }), overridable: true, means };
+}
+
+function labelOf({ claim }: PvFacts): string {
+  return `${claim?.namespace ?? ''}/${claim?.name ?? ''}`;
 }
 
 function claimsOf(object: KubeObject): string[] {
@@ -50,7 +69,11 @@ function claimsOf(object: KubeObject): string[] {
 
 function ofSet(set: KubeObject, volumes: readonly PvFacts[]): PvFacts[] {
   const { namespace } = set.metadata;
-  const last = new Map(volumes.map((one) => [one.claim?.namespace === namespace ? one.claim?.name : undefined, one]));
+  // of two volumes the older one is named
+  const newestFirst = volumes.toSorted((a, b) => (b.createdAt ?? '').localeCompare(a.createdAt ?? ''));
+  const last = new Map(
+    newestFirst.map((one) => [one.claim?.namespace === namespace ? one.claim?.name : undefined, one]),
+  );
   return claimsOf(set).flatMap((name) => last.get(name) ?? []);
 }
 

@@ -31,6 +31,7 @@ import {
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { earlierNames, type Moved, withEarlierVolumes } from './moved-claims.ts';
 import { adoptedOf, askPrimary, primaryEvidence, primaryText, tooLate, withRoles } from './primaries.ts';
+import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
 import { blocked, guardsOf } from './blocked-claims.ts';
@@ -205,7 +206,8 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   // what runs in a Terminating namespace goes with it
   const leaves = namespace?.terminating === true;
   const workloads = leaves ? NO_WORKLOADS : seen.workloads;
-  const all = matchVolumes(leaves ? leaving(survey) : survey, expected, whenOf(given, situation)).map((match) => ({
+  const matched = matchVolumes(leaves ? leaving(survey) : survey, expected, whenOf(given, situation));
+  const all = withOldMembers(matched, seen.databases).map((match) => ({
     ...match,
     problems: [...match.problems, ...usageProblems(match, workloads), ...laterProblems(match, seen.copies, situation)],
   }));

@@ -1,6 +1,7 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isReleasedSince } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
+import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
@@ -44,10 +45,15 @@ export function unheardChoices(namespace: string, { all, databases, survey }: Na
 const CHOICES = 12;
 
 /** A database's operator makes its claims by itself: no manifest names them, but their volumes do. */
-export function waitingText({ volumes }: Survey): string {
-  const waiting = volumes.flatMap(({ name, claim, phase }) => (claim && phase !== 'Bound' ? [{ name, claim }] : []));
+export function waitingText({ volumes, strayed = [], cloud }: Survey): string {
+  const tagged = new Map(cloud?.volumes.map((disk) => [disk.id, claimIn(disk)]));
+  const waiting = [...volumes, ...strayed.filter(({ claim }) => !claim)].flatMap((pv) => {
+    const { name, phase, claim = tagged.get(ec2VolumeIdOf(pv.handle) ?? '') } = pv;
+    return claim && phase !== 'Bound' ? [{ name, claim }] : [];
+  });
   const names = [...new Set(waiting.map(({ claim }) => claim.name))];
-  if (names.length === 0) return 'name them in the step ("claims" or "statefulSets")';
+  if (names.length === 0)
+    return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
   // of two volumes for one claim, a command that is copied must not choose one
   if (names.length < waiting.length || names.length > CHOICES)
     return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;

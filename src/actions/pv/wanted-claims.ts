@@ -63,7 +63,11 @@ export async function wantedClaims(
   const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
   const claims = expectedClaimsOf({ ...sourcesOf(given, situation), claims: named, awaited }, objects);
-  return { claims: [...claims, ...(await chosenBeside(claims, given, world, situation))], objects, databases };
+  const beside = await chosenBeside(claims, given, world, situation);
+  if (beside.length === 0) return { claims, objects, databases };
+  const all = expectedClaimsOf({ ...sourcesOf(given, situation), claims: [...named, ...beside], awaited }, objects);
+  const known = new Set(claims.map(({ name }) => name));
+  return { claims: [...claims, ...all.filter(({ name }) => !known.has(name))], objects, databases };
 }
 
 /** A program may make claims that no manifest has, one for each user for example: a person brings one back by choosing its volume. */
@@ -72,13 +76,15 @@ async function chosenBeside(
   { namespace, ...given }: Wanted,
   world: ReadWorld,
   { choices, endpoint }: Situation,
-): Promise<ExpectedClaim[]> {
+): Promise<string[]> {
   const known = new Set(claims.map(({ name }) => name));
   const others = Object.entries(choicesIn(namespace, choices)).filter(([name]) => !known.has(name));
   if (others.length === 0 || !isWhole(given)) return [];
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const waiting = new Set(pvs.flatMap(({ claim }) => (claim?.namespace === namespace ? claim.name : [])));
-  return others.flatMap(([name, chosen]) => (waiting.has(name) ? [{ namespace, name, chosen }] : []));
+  // somebody has taken their claimRef off: only the choice says whose they are
+  const free = new Set(pvs.flatMap(({ claim, name, handle }) => (claim ? [] : [name, handle])));
+  return others.flatMap(([name, chosen]) => (waiting.has(name) || free.has(chosen) ? name : []));
 }
 
 /** Whether the step is about all claims of the namespace, and not about some of them. */

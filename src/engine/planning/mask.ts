@@ -59,7 +59,10 @@ function maskStep(
   earlier: readonly PlannedStep[],
   touchesOf: (step: PlannedStep) => readonly Scope[],
 ): PlannedStep {
-  const moving = earlier.filter((one) => one.effect === 'unknown' || changesOf(one).length > 0);
+  // once an earlier step is no longer blocked, it may bring what this one lacks
+  const mayMove = ({ effect }: PlannedStep): boolean =>
+    effect === 'unknown' || (effect === 'blocked' && step.effect === 'blocked' && !step.protects && !losesData(step));
+  const moving = earlier.filter((one) => mayMove(one) || changesOf(one).length > 0);
   const bareWait = step.effect === 'changes' && changesOf(step).length === 0;
   if (step.effect === 'changes' && !bareWait && !step.isPartial && !isRepeated(step, moving)) return step;
   const command = step.lasting === 'files' ? moving.findLast(({ uses }) => uses === 'shell/run') : undefined;

@@ -79,3 +79,28 @@ it('says of a database with whose operator drctl was not tried that it was not',
   });
   expect(await plan(CLUSTER, [])).not.toHaveProperty('mind');
 });
+
+const SINCE = '2026-11-20T10:00:00Z';
+
+/** Provisioned after the disaster, for a claim that is gone again. */
+function secondLife(name: string): KubeObject {
+  const pv = pvObject({
+    name: 'pvc-abcdef12',
+    uid: 'abcdef12',
+    claim: `shop/${name}`,
+    phaseSince: '2026-11-20T10:30:00Z',
+  });
+  return { ...pv, metadata: { ...pv.metadata, creationTimestamp: '2026-11-20T10:10:00Z' } };
+}
+
+it('makes a database on its old claims, though the volume of a member that began empty waits', async () => {
+  const old = pvObject({ name: 'old', claim: 'shop/orders-2', phase: 'Bound' });
+  expect(await plan(CLUSTER, [claim(2), old, secondLife('orders-1')], SINCE)).toMatchObject({ effect: 'changes' });
+});
+
+it('lets a person decide where only a new volume waits', async () => {
+  expect(await plan(CLUSTER, [secondLife('orders-1')], SINCE)).toMatchObject({
+    effect: 'blocked',
+    guards: [{ name: 'new-volume', object: 'shop/orders-1', overridable: true }],
+  });
+});

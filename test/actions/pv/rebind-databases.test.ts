@@ -243,3 +243,42 @@ describe('what stands beside the members of a database', () => {
     expect(JSON.stringify(planned)).toContain(names[0]);
   });
 });
+
+it('names the old claim of a database that runs again with members of other names, and how to get onto it', async () => {
+  const hippo =
+    'apiVersion: postgres-operator.crunchydata.com/v1\nkind: PostgresCluster\nmetadata: {name: hippo}\nspec: {instances: [{name: one}]}\n';
+  const name = 'hippo-one-b2zn-pgdata';
+  const { objects, volumes } = waiting(['hippo-one-x7kq-pgdata']);
+  const still = {
+    objects: [
+      namespaceObject(),
+      nodeObject(),
+      ...objects,
+      pvObject({ name: 'pv-new', handle: 'vol-new', claim: `shop/${name}`, uid: 'u', phase: 'Bound' }),
+      claimObject({ name, uid: 'u', volumeName: 'pv-new' }),
+    ],
+    volumes: [...volumes, ec2VolumeFor('vol-new', name, { createTime: '2026-11-20T10:30:00Z' })],
+    files: [{ path: '/runbooks/m/all.yaml', text: hippo }],
+  };
+  const input = { namespace: 'shop', manifests: 'm', newClaims: 'replace' };
+  const text = blockedBecause(await planIn(pvRebind, input, still, { impactAt: '2026-11-20T10:00:00Z' }));
+  expect(text).toContain('Its old claim was hippo-one-x7kq-pgdata');
+  expect(text).toContain('kubectl -n shop delete postgresclusters.postgres-operator.crunchydata.com hippo');
+});
+
+it('offers volumes whose claimRef is gone by the tags of their disks, and takes that choice', async () => {
+  const still = {
+    objects: [
+      namespaceObject(),
+      nodeObject(),
+      pvObject({ name: 'free', handle: 'vol-2', claim: undefined, phase: 'Available' }),
+    ],
+    volumes: [ec2VolumeFor('vol-2', 'orders-2')],
+    files: [{ path: '/runbooks/m/all.yaml', text: CLUSTER }],
+  };
+  const input = { namespace: 'shop', manifests: 'm' };
+  expect(blockedBecause(await planIn(pvRebind, input, still))).toContain('--choose shop/orders-2=free');
+  expect(await claimsIn(planIn(pvRebind, input, still, { choices: { 'shop/orders-2': 'free' } }))).toMatchObject({
+    'orders-2': { labels: { 'cnpg.io/cluster': 'orders' } },
+  });
+});

@@ -1,0 +1,29 @@
+import type { Match } from '../../inventory/match.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { groupOf } from '../../model/object-ref.ts';
+import { commandLine } from '../../model/quote.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+
+/**
+ * A database that was made again too early may give its members other names. Such a claim never had an old volume, and to give it up would leave
+ * the database empty beside its data. So its problem names the old volume, and the way onto it.
+ */
+export function withOldMembers(matches: readonly Match[], databases: readonly KubeObject[]): Match[] {
+  const isOf = (database: KubeObject, { claim }: Match): boolean =>
+    operatorOf(database)?.marksOf(database, claim.name) !== undefined;
+  return matches.map((match) => {
+    const database = match.live && !match.own ? databases.find((one) => isOf(one, match)) : undefined;
+    const old = database && matches.find((one) => one.own && !one.live && isOf(database, one));
+    if (!database || !old) return match;
+    const { kind, apiVersion, metadata } = database;
+    const { namespace, name } = match.claim;
+    const resource = `${operatorOf(database)?.resource ?? kind}.${groupOf(apiVersion)}`;
+    const told = {
+      text: `${kind} ${namespace}/${metadata.name} runs on the new claim ${name}. Its old claim was ${old.claim.name}, whose volume is still there`,
+      next: [
+        `if it began empty: delete it, give up ${name}, and let the run make it again on the old claims: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, metadata.name])}`,
+      ],
+    };
+    return { ...match, problems: match.problems.map((one) => (one.code === 'no-volume' ? { ...one, ...told } : one)) };
+  });
+}
