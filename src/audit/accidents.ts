@@ -5,7 +5,7 @@ import { HELM, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
 import type { ObjectEvent } from '../consequences/rule.ts';
 import { isSuspended, nameOf, refOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt } from '../inventory/fields.ts';
-import { isWorkClaim } from '../inventory/work-claims.ts';
+import { isOfOnePod, isWorkClaim } from '../inventory/work-claims.ts';
 import type { Consequence } from '../model/change.ts';
 import type { JsonObject } from '../model/json.ts';
 import { ownersIn } from './claim-owners.ts';
@@ -89,6 +89,7 @@ const WAYS: readonly Way[] = [
     event: (was) => with_(was, { replicas: 0 }),
   },
   { group: 'apps', kind: 'StatefulSet', how: ALONG, event: DELETED },
+  { group: '', kind: 'Pod', how: ALONG, event: DELETED },
   { group: 'batch', kind: 'Job', how: CLEANED, event: cleanedUp },
   { group: 'argoproj.io', kind: 'Workflow', how: CLEANED, event: cleanedUp },
 ];
@@ -230,7 +231,12 @@ function deletedBy({ effect, object, data }: Consequence, view: ClusterView): De
   if (effect !== 'deletes' || data === 'unknown') return undefined;
   if (kind !== 'PersistentVolumeClaim' && kind !== 'StatefulSet') return undefined;
   const thing = view.withUid(object.uid ?? '');
-  if (thing ? isLeaving(thing) || isWorkClaim(thing.object) : !view.closed.has(namespace)) return undefined;
+  if (
+    thing
+      ? isLeaving(thing) || isWorkClaim(thing.object) || (data === 'none' && isOfOnePod(thing.object))
+      : !view.closed.has(namespace)
+  )
+    return undefined;
   // where its volume is deleted first, the consequence has no data any more
   return { kind, namespace, name, isLost: data === 'lost' || (thing !== undefined && dataOf(thing, view) === 'lost') };
 }

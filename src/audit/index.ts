@@ -78,7 +78,7 @@ export const audit: Auditor = async (world, cloud, namespaces): Promise<Audited>
   const closed = [...view.closed].filter((name) => namespaces?.includes(name) ?? true).toSorted();
   const found = {
     rules,
-    extra: [...extra, ...hiddenOwnersIn(view), ...notAsked].toSorted(),
+    extra: [...extra, ...hiddenOwnersIn(view), ...hiddenDefinitionsIn(view), ...notAsked].toSorted(),
     unseen: [
       ...(closed.length > 0
         ? [
@@ -165,6 +165,12 @@ function hiddenOwnersIn(view: ClusterView): string[] {
   return [
     `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${[...new Set(names)].toSorted().join(', ')}`,
   ];
+}
+
+function hiddenDefinitionsIn(view: ClusterView): string[] {
+  return view.isUnread('CustomResourceDefinition')
+    ? ['whether the removal of an operator takes its databases along: you may not get customresourcedefinitions']
+    : [];
 }
 
 async function all({ versions, kind, isWanted }: AuditRead, kube: KubeReader): Promise<readonly KubeObject[]> {

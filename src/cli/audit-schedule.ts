@@ -54,6 +54,8 @@ function rules(): unknown[] {
   );
   // a database owns its claims: who can delete it can delete them
   const databases = OPERATORS.map(({ versions, resource }) => ({ group: groupOf(versions[0]), resource }));
+  // so can who deletes the definition of its kind, and a Job may own a claim too
+  kinds.push(knownKind('CustomResourceDefinition'), knownKind('Job'));
   return [...Map.groupBy([...kinds.filter((one) => one !== undefined), ...databases], ({ group }) => group)].map(
     ([group, found]) => ({
       apiGroups: [group],

@@ -16,6 +16,8 @@ interface SurveyFlags {
   readonly 'incident-start'?: string | undefined;
 }
 
+const NO_CLOUD = '. The target names no cloud, so nobody has looked for disks without a PersistentVolume';
+
 export async function volumesCommand(flags: SurveyFlags): Promise<void> {
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
   const target = targetOf(flags.target, tools);
@@ -23,6 +25,6 @@ export async function volumesCommand(flags: SurveyFlags): Promise<void> {
   const request = { target, ...impact, ...(flags.namespace !== undefined && { namespace: flags.namespace }) };
   const rows = await survey(request, tools);
   if (flags.json) process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
-  else if (rows.length === 0) process.stdout.write('no volumes in scope\n');
+  else if (rows.length === 0) process.stdout.write(`no volumes in scope${target.aws ? '' : NO_CLOUD}\n`);
   else process.stdout.write(volumesText(printable(rows), process.stdout.columns ?? Infinity));
 }

@@ -67,7 +67,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     const own = objects.map((object): Thing => ({ endpoint, object }));
     const starts = changes.some((change) => waitingDeletions.concerns(change));
     // an operator that starts may do anything to its sets
-    const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube);
+    const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube, unread);
     things.push(...own, ...owners.found);
     hidden.push(...owners.hidden);
   }
@@ -312,7 +312,12 @@ interface Owners {
 }
 
 /** The owners of these, their owners, and so on: each is read once. */
-async function ownersOf(owned: readonly Thing[], known: readonly Thing[], kube: KubeReader): Promise<Owners> {
+async function ownersOf(
+  owned: readonly Thing[],
+  known: readonly Thing[],
+  kube: KubeReader,
+  refused: Set<string>,
+): Promise<Owners> {
   const seen = new Set(known.map(({ object }) => object.metadata.uid));
   const found: Thing[] = [];
   const hidden: HiddenOwner[] = [];
@@ -328,7 +333,7 @@ async function ownersOf(owned: readonly Thing[], known: readonly Thing[], kube: 
     );
     const read = await Promise.all(unread.map(({ thing, owner }) => limit(() => ownerOf(owner, thing, kube))));
     const owners = read.flatMap((one) => (one !== undefined && 'object' in one ? [one] : []));
-    next = [...owners, ...(await definitionsOf(owners, seen, kube))];
+    next = [...owners, ...(await definitionsOf(owners, seen, kube, refused))];
     found.push(...next);
     hidden.push(...read.flatMap((one) => (one !== undefined && 'owns' in one ? [one] : [])));
   }
@@ -340,6 +345,7 @@ async function definitionsOf(
   things: readonly Thing[],
   seen: Set<string | undefined>,
   kube: KubeReader,
+  refused: Set<string>,
 ): Promise<Thing[]> {
   const found: Thing[] = [];
   for (const { endpoint, object } of things) {
@@ -349,7 +355,10 @@ async function definitionsOf(
     const name = `${(await kube.resource(apiVersion, kind))?.resource ?? ''}.${groupOf(apiVersion)}`;
     const definition = await kube
       .get({ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', name })
-      .catch(unlessForbidden);
+      .catch((error: unknown) => {
+        refused.add('CustomResourceDefinition');
+        return unlessForbidden(error);
+      });
     if (definition) found.push({ endpoint, object: definition });
   }
   return found;

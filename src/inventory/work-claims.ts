@@ -7,3 +7,8 @@ const MAKERS = new Set(['ReplicationSource', 'DataUpload', 'DataDownload']);
 export function isWorkClaim({ metadata: { ownerReferences = [], labels = {} } }: KubeObject): boolean {
   return ownerReferences.some(({ kind }) => MAKERS.has(kind)) || labels['volsync.backube/cleanup'] !== undefined;
 }
+
+/** Whether it is a generic ephemeral volume: Kubernetes names that after its pod. */
+export function isOfOnePod({ metadata: { name, ownerReferences = [] } }: KubeObject): boolean {
+  return ownerReferences.some((owner) => owner.kind === 'Pod' && name.startsWith(`${owner.name}-`));
+}

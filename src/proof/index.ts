@@ -107,14 +107,8 @@ async function seen(look: () => Promise<Finding[]>): Promise<Finding[]> {
   }
 }
 
-async function claimsIn(
-  { endpoint, namespace }: RecoveredPlace,
-  { since, began, chosen = [], choices = {}, givenUp = [], before = [], setAside = [], cluster }: Recovered,
-  said: FromManifests,
-  world: ReadWorld,
-): Promise<Finding[]> {
-  const kube = world.kube(endpoint);
-  const [found, volumes, pods, nodes] = await Promise.all([
+function storageOf(namespace: string, kube: KubeReader) {
+  return Promise.all([
     kube.facts('v1', 'PersistentVolumeClaim', { namespace }, (one) => ({
       scratch: scratchOf(one),
       ...claimFactsOf(one),
@@ -126,6 +120,16 @@ async function claimsIn(
       isOld: labels[OLD_ZONE_KEY] !== undefined,
     })),
   ]);
+}
+
+async function claimsIn(
+  { endpoint, namespace }: RecoveredPlace,
+  { since, began, chosen = [], choices = {}, givenUp = [], before = [], setAside = [], cluster }: Recovered,
+  said: FromManifests,
+  world: ReadWorld,
+): Promise<Finding[]> {
+  const kube = world.kube(endpoint);
+  const [found, volumes, pods, nodes] = await storageOf(namespace, kube);
   const claims = found.filter(({ scratch }) => scratch === undefined);
   const strays = await straysIn([namespace], volumes, world, {
     endpoint,

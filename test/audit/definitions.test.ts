@@ -19,3 +19,19 @@ it('a Helm release that has the definition of a database takes its claims along'
   const { weaknesses } = await audit(stillWorld({ objects }));
   expect(weaknesses).toMatchObject([{ id: 'deletion shop', by: [expect.stringMatching(/operator.*1 disk/)] }]);
 });
+
+it('says so where the definition of a database may not be read', async () => {
+  const database = make('postgresql.cnpg.io/v1 Cluster shop/db');
+  const objects = [make('v1 Namespace shop'), database, ...claimed('db-1', 'Delete', { owners: [database] })];
+  const { extra } = await audit(stillWorld({ objects, forbidden: ['CustomResourceDefinition'] }));
+  expect(extra).toEqual([expect.stringContaining('you may not get customresourcedefinitions')]);
+});
+
+it.each([
+  ['data', [[expect.stringContaining('Pod shop/web takes them along')]]],
+  ['web-cache', []],
+])('claim %s, which a pod owns', async (name, by) => {
+  const pod = make('v1 Pod shop/web');
+  const objects = [make('v1 Namespace shop'), pod, ...claimed(name, 'Delete', { owners: [pod] })];
+  expect((await audit(stillWorld({ objects }))).weaknesses.map((one) => one.by)).toEqual(by);
+});

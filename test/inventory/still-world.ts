@@ -67,13 +67,8 @@ function kubeOf(still: Still): KubeReader {
         matches(one, labelSelector),
     );
   return {
-    get: (name) =>
-      Promise.resolve(
-        objects.find(
-          (one) =>
-            one.kind === name.kind && one.metadata.name === name.name && one.metadata.namespace === name.namespace,
-        ),
-      ),
+    get: async ({ kind, name, namespace }) =>
+      (await listed(kind, {})).find(({ metadata }) => metadata.name === name && metadata.namespace === namespace),
     list: (_apiVersion, kind, options = {}) => listed(kind, options),
     facts: async (_apiVersion, kind, options, factsOf) => (await listed(kind, options)).map(factsOf),
     resource: (apiVersion, kind) =>

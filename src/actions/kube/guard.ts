@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { applicationOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { isWorkClaim } from '../../inventory/work-claims.ts';
+import { isOfOnePod, isWorkClaim } from '../../inventory/work-claims.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -65,9 +65,7 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
     const marks = new Set([...(home ? [home] : []), ...all, ...sets].flatMap(deployersOf));
     const applications = named.filter((one) => isInCluster(one) || namesOf(one).some((name) => marks.has(name)));
     // a claim that lives with its pod must be able to go with it, and a backup that cannot clean up makes no next one
-    const claims = all.filter(
-      (one) => !isWorkClaim(one) && !one.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'),
-    );
+    const claims = all.filter((one) => !isWorkClaim(one) && !isOfOnePod(one));
     // an operator deletes its own sets, and makes them anew, when they cannot be changed otherwise
     const free = sets.filter(({ metadata }) => metadata.ownerReferences === undefined);
     const [own = [], written = []] = [false, true].map((isWritten) =>
@@ -180,13 +178,18 @@ function plan(
     ready: 1,
     because: 'refuses to delete what has the label, and to drop the label',
   }));
-  const items = [
-    ...marked.flatMap((one) => keepClaimsOf(one, situation) ?? []),
-    ...rules,
-    ...marked.flatMap((one) => markOf(one, situation) ?? []),
-  ];
+  const kept = marked.flatMap((one) => keepClaimsOf(one, situation) ?? []);
+  const items = [...kept, ...rules, ...marked.flatMap((one) => markOf(one, situation) ?? [])];
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
-  if (wanted.length > 0) return { effect: 'changes', items: wanted, because: 'anybody with the right can delete them' };
+  if (wanted.length > 0)
+    return {
+      effect: 'changes',
+      items: wanted,
+      because: 'anybody with the right can delete them',
+      ...(kept.length > 0 && {
+        mind: `This also sets ${RETENTION} of ${counted(kept.length, 'StatefulSet')} from Delete to Retain. Set the same in Git, or the next deployment sets it back`,
+      }),
+    };
   const leaving = marked.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   if (leaving.length > 0 && !only) return tooLate(namespace, leaving);
   const youngest = Math.max(0, ...policy.map((one) => Date.parse(one?.metadata.creationTimestamp ?? '') || 0));

@@ -191,18 +191,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (expected.length === 0) return withoutClaims(given, seen);
   if (seen.unclear) return seen.unclear;
   const unheard = unheardChoices(given.namespace, seen, situation);
-  if (unheard.length > 0)
-    return {
-      effect: 'blocked',
-      because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no PersistentVolume is for one`,
-      next: [
-        `say one of these claims: ${seen.all
-          .slice(0, 5)
-          .map(({ name }) => name)
-          .join(', ')}`,
-        'for a disk without a PersistentVolume, add a manifest of its claim to the manifests',
-      ],
-    };
+  if (unheard.length > 0) return wrongChoice(unheard, seen);
   // what runs in a Terminating namespace goes with it
   const leaves = namespace?.terminating === true;
   const workloads = leaves ? NO_WORKLOADS : seen.workloads;
@@ -266,6 +255,18 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       ...newClaimEvidence(matches, workloads, seen.snapshots),
       ...primaryEvidence(adopted),
       evidenceOf('Claims and their volumes', matches.flatMap(rowsOf)),
+    ],
+  };
+}
+
+function wrongChoice(unheard: readonly string[], { all }: Seen): Planned {
+  const some = all.slice(0, 5).map(({ name }) => name);
+  return {
+    effect: 'blocked',
+    because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no PersistentVolume is for one`,
+    next: [
+      `say one of these claims: ${some.join(', ')}`,
+      'for a disk without a PersistentVolume, add a manifest of its claim to the manifests',
     ],
   };
 }

@@ -2,6 +2,7 @@ import { concerns } from '../../actions/velero/survey.ts';
 import { dataOf } from '../../consequences/data.ts';
 import type { Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';
+import { isOfOnePod } from '../../inventory/work-claims.ts';
 import { counted } from '../../model/counted.ts';
 import { quoted } from '../../model/quote.ts';
 import type { AuditRule } from '../rule.ts';
@@ -31,9 +32,7 @@ export const deletions: AuditRule = {
           )
           .filter((claim) => !keepsItsFolder(claim, seen.view));
         // the disk of one pod is not judged, so it must not look like one that survives
-        const all = claims.filter(
-          (claim) => !claim.object.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod'),
-        );
+        const all = claims.filter((claim) => !isOfOnePod(claim.object));
         return lost.length === 0 ? [] : weaknessOf(namespace, Math.max(all.length, lost.length), lost, seen);
       },
     ),

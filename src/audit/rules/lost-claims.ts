@@ -21,7 +21,8 @@ export const lostClaims: AuditRule = {
       by: [],
       check: commandLine(['kubectl', 'get', 'pvc', '-n', namespace]),
       fix: [
-        `see whether the disk is there, once the cluster is a target: drctl volumes --target NAME --namespace ${namespace}`,
+        `find the disk in your storage, by the name of its volume: ${commandLine(['kubectl', 'get', 'pvc', '-n', namespace, '-o', 'wide'])}`,
+        `on EC2, with a region in the target, once the cluster is a target: drctl volumes --target NAME --namespace ${namespace}`,
       ],
     }));
   },

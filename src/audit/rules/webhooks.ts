@@ -73,7 +73,7 @@ function aloneOf({ configuration, name, home }: Keeper): Weakness {
   return {
     id: `webhook ${metadata.name}/${name}`,
     severity: 'warning',
-    text: `${kind} ${metadata.name} must agree to every new pod in ${home}, where it runs itself. Once its pods are gone, no pod starts, and neither do they.`,
+    text: `Webhook ${name} of ${kind} ${metadata.name} must agree to every new pod in ${home}, where it runs itself. Once its pods are gone, no pod starts, and neither do they.`,
     by: [],
     check: showOf(configuration),
     fix: [
