@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
-import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { execa } from 'execa';
 import { isDynamicPattern } from 'tinyglobby';
 import { DrctlError } from '../model/errors.ts';
@@ -30,7 +31,7 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
   let texts: Promise<Map<string, Buffer>> | undefined;
   return {
     list: async (listed) => {
-      const files = await select(listed, top, tree);
+      const files = await select([...listed, ...(await goneBeside(listed, top, tree))], top, tree);
       for (const file of files) wanted.add(file.key);
       texts = undefined;
       const beside = besideOf(files, tree, top);
@@ -122,6 +123,27 @@ async function select(paths: readonly string[], top: string, tree: readonly Tree
     }
   }
   return [...found.values()].toSorted((a, b) => (a.shown < b.shown ? -1 : 1));
+}
+
+/**
+ * A shell expands `apps/*` to what is there today, so it leaves out exactly what a change has deleted. These are the files and folders of the
+ * revision that are gone from beside a named file, or from beside two named folders.
+ */
+async function goneBeside(paths: readonly string[], top: string, tree: readonly TreeFile[]): Promise<string[]> {
+  const named = paths.filter((path) => path !== '-' && !isDynamicPattern(path));
+  const gone: string[] = [];
+  for (const [folder, inside] of Map.groupBy(named, (path) => dirname(path))) {
+    const areFolders = await Promise.all(inside.map(isFolder));
+    const [wantsFiles, wantsFolders] = [areFolders.includes(false), areFolders.filter(Boolean).length > 1];
+    const at = await realpath(folder).catch(() => resolve(folder));
+    const names = tree.flatMap(({ path }) => {
+      if (!isWithin(`${top}/${path}`, at) || !isManifestName(path)) return [];
+      const [name = '', below] = relative(at, `${top}/${path}`).split(sep);
+      return (below === undefined ? wantsFiles : wantsFolders) && !isSkipped(name) ? [name] : [];
+    });
+    gone.push(...[...new Set(names)].map((name) => join(folder, name)).filter((path) => !existsSync(path)));
+  }
+  return gone;
 }
 
 /** Kustomizations and charts in the folders of the files and above, as they are looked for on the disk. */
