@@ -2,6 +2,7 @@ import { isJsonObject, type Json } from '../model/json.ts';
 import { knownKind, type KubeKind } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
 import type { Target } from '../model/target.ts';
+import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
 import { textAt } from '../inventory/fields.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 
@@ -40,14 +41,14 @@ export async function findKinds(
   return { kinds, unknown: open.filter((_, index) => served[index] === undefined).map(([key]) => key) };
 }
 
-/** False only if that cluster says so. */
-export async function mayServe(
-  kind: Named,
+/** The kinds of deployers, backups and snapshots that this cluster has; all of them where no cluster has answered. */
+export async function controllerKindsOn(
   target: string | undefined,
   tools: Pick<Toolbox, 'targets' | 'openWorld'>,
-): Promise<boolean> {
-  const served = await servedKinds([kind], target, tools);
-  return served === undefined || served[0] !== undefined;
+): Promise<string[]> {
+  const asked = CONTROLLER_KINDS.flatMap(({ versions, kind }) => versions.map((apiVersion) => ({ apiVersion, kind })));
+  const served = await servedKinds(asked, target, tools);
+  return asked.flatMap(({ kind }, index) => (served === undefined || served[index] ? kind : []));
 }
 
 /** Undefined where no cluster has answered. */

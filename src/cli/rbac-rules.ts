@@ -17,14 +17,21 @@ const ALWAYS: Scope = {
 const ALWAYS_WITHIN: Scope = { ...ALWAYS, kinds: ['PersistentVolumeClaim', 'Pod', 'StatefulSet'] };
 
 /**
- * What drctl looks at to foresee what controllers do: all of a group whose objects the steps write.
- * Without them it would have to say that it does not know.
+ * What drctl looks at to foresee what controllers do: all of a group whose objects the steps write, and the `served` kinds of other groups,
+ * since a new definition or ConfigMap can let a sync of another namespace prune. Nothing follows from keeping a volume.
  */
-function lookedAt(scopes: readonly Scope[], kinds: Kinds): Scope {
+function lookedAt(scopes: readonly Scope[], kinds: Kinds, served: readonly string[] = []): Scope {
   const groups = new Set(
     scopes.flatMap((scope) => scope.kinds.flatMap((kind) => knownAs(kind, kinds).map(({ group }) => group))),
   );
-  const looked = CONTROLLER_KINDS.filter(({ versions }) => groups.has(groupOf(versions[0] ?? '')));
+  const writes = scopes
+    .filter(
+      ({ endpoint, verbs }) => ['cluster', 'argocd'].includes(endpoint) && verbs.some((one) => !READS.includes(one)),
+    )
+    .some((scope) => scope.kinds.some((kind) => kind !== 'PersistentVolume'));
+  const looked = CONTROLLER_KINDS.filter(
+    ({ versions, kind }) => groups.has(groupOf(versions[0] ?? '')) || (writes && served.includes(kind)),
+  );
   return { ...ALWAYS, kinds: looked.map(({ kind }) => kind) };
 }
 
@@ -76,23 +83,20 @@ export interface Needs {
   readonly kinds: Kinds;
   /** Namespaces that the runbook itself makes again. */
   readonly remade: ReadonlySet<string>;
-  /** Namespaces whose VolumeSnapshots are read. None on a cluster that does not have that kind. */
-  readonly snapshotted: readonly string[];
+  /** Those of `CONTROLLER_KINDS` that the cluster has; all where no cluster was asked. */
+  readonly served: readonly string[];
   readonly unknown: readonly string[];
 }
-
-const SNAPSHOT_KINDS = ['VolumeSnapshot', 'VolumeSnapshotContent'];
 
 /**
  * A Role in each namespace that the steps name; a ClusterRole for what belongs to none, for reads over all, and for the
  * namespaces that the runbook makes again (docs/decisions, "rights in a deleted namespace").
  */
-export function rolesOf({ scopes, kinds, remade, snapshotted }: Needs, runbook: string, user: string): Json[] {
+export function rolesOf({ scopes, kinds, remade, served }: Needs, runbook: string, user: string): Json[] {
   const name = `drctl-${runbook}`;
   const everywhere: Scope[] = [];
   const within = new Map<string, Scope[]>();
-  const snapshots = snapshotted.map((one) => ({ ...ALWAYS, kinds: SNAPSHOT_KINDS, namespaces: [one] }));
-  for (const scope of [...scopes, ...snapshots])
+  for (const scope of scopes)
     for (const kind of scope.kinds) {
       const only = { ...scope, kinds: [kind] };
       const isNamespaced = knownAs(kind, kinds).some(({ namespaced }) => namespaced);
@@ -106,7 +110,7 @@ export function rolesOf({ scopes, kinds, remade, snapshotted }: Needs, runbook: 
     ...bound(
       'ClusterRole',
       { name },
-      rulesFor([...everywhere, lookedAt(scopes, kinds), ALWAYS, ...again], kinds).flatMap((rule) =>
+      rulesFor([...everywhere, lookedAt(scopes, kinds, served), ALWAYS, ...again], kinds).flatMap((rule) =>
         byName(rule, scopes),
       ),
       user,

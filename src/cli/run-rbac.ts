@@ -4,14 +4,13 @@ import type { Scope } from '../model/change.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { parseYaml } from '../model/yaml.ts';
 import { textAt } from '../inventory/fields.ts';
-import { CONTENT } from '../inventory/volume-snapshots.ts';
 import { expressionsOf } from '../engine/planning/cel.ts';
 import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { checkedThrough } from '../engine/planning/proxy-reads.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
-import { findKinds, mayServe } from './rbac-kinds.ts';
+import { controllerKindsOn, findKinds } from './rbac-kinds.ts';
 import { missingRoles } from './rbac-missing.ts';
 import { rolesOf, type Needs } from './rbac-rules.ts';
 import { givenParameters, parametersFile, targetOf, type ParameterFlags } from './session-flags.ts';
@@ -81,7 +80,6 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
   const baseDir = tools.shipped.has(flags.runbook) ? process.cwd() : loaded.baseDir;
   const scopes: Scope[] = [];
   const objects: Json[] = [];
-  const recovered: string[] = [];
   for (const step of runbook.phases.flatMap((phase) => [...phase.steps])) {
     const action = tools.actions.get(step.uses);
     const instances = instancesOf(step, env, expressions);
@@ -98,12 +96,11 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
           `warning: step ${instance.id}: its manifests cannot be read here, so its rule is over every kind; narrow it by hand\n`,
         );
       scopes.push(...touched);
-      if (action.recovers) recovered.push(action.recovers(rendered.value));
     }
   }
   const remade = objects.filter(isNamespace).flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
-  const snapshotted = recovered.length > 0 && (await mayServe(CONTENT, flags.target, tools)) ? recovered : [];
-  return { scopes, snapshotted, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
+  const served = await controllerKindsOn(flags.target, tools);
+  return { scopes, served, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
 }
 
 /** All objects in manifests that can be read here, the members of a list each by itself. */

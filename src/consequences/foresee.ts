@@ -11,6 +11,7 @@ import { lookAround } from './look.ts';
 import { onlyStops } from './only-stops.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from './rule.ts';
 import { isData, nameOf, refOf, type Thing } from './thing.ts';
+import { doubtsAboutSnapshots } from './unread-kinds.ts';
 
 /**
  * Plays the Changes through a view of the cluster, one after the other, each in the world that those before it leave: a
@@ -42,7 +43,9 @@ export function consequencesIn(
     if (onlyStops(change)) return played(event, view, []);
     const found = played(event, view, rules);
     const isAsked = found.some(({ data }) => data === 'lost' || data === 'unknown');
-    return isAsked ? found : [...found, ...doubtsWhereClosed(change, view)];
+    return isAsked
+      ? found
+      : [...found, ...doubtsWhereClosed(change, view), ...doubtsAboutSnapshots(change, found, view)];
   });
 }
 

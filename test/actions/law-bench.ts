@@ -101,7 +101,7 @@ export class Bench {
     const resource = resourceIn(path);
     if (resource === undefined || !['get', 'list', 'watch'].includes(verb)) return true;
     const scopes = this.action.touches(this.#law.input);
-    const needs = { scopes, kinds: new Map(), remade: new Set<string>(), snapshotted: [], unknown: [] };
+    const needs = { scopes, kinds: new Map(), remade: new Set<string>(), served: [], unknown: [] };
     const roles = rolesOf(needs, 'law', 'law') as unknown as readonly Role[];
     const namespace = /\/namespaces\/([^/]+)\/./.exec(path)?.[1];
     return roles

@@ -352,13 +352,15 @@ test('target rbac says where it can tell nothing narrower than every kind', asyn
   expect(found.stderr).toContain('step foundation: its manifests cannot be read here');
 });
 
-test('target rbac asks for VolumeSnapshots in the namespace that is recovered, unless the cluster has no such kind', async () => {
+test('target rbac asks to read what deployers and snapshots go by, unless the cluster has no such kind', async () => {
   const readsIn = ({ stdout }: Ended): string[] =>
     (JSON.parse(stdout) as NamedRoles).roles.flatMap(({ metadata: { namespace = '*' }, rules = [] }) =>
-      rules.flatMap(({ resources: [one = ''] }) => (one.startsWith('volumesnapshot') ? `${namespace} ${one}` : [])),
+      rules.flatMap(({ resources: [one = ''] }) =>
+        /^(?:volumesnapshot|applications$)/.test(one) ? `${namespace} ${one}` : [],
+      ),
     );
   const args = [...RBAC, `manifests=${MANIFESTS}`, '--within-namespaces'];
-  expect(readsIn(await run(args))).toEqual(['* volumesnapshotcontents', 'shop volumesnapshots']);
+  expect(readsIn(await run(args))).toEqual(['* volumesnapshots', '* volumesnapshotcontents', '* applications']);
   const place = await Place.open();
   try {
     expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([]);

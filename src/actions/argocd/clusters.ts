@@ -54,7 +54,8 @@ export function clusterGuard(destination: Destination): Guard {
   return { name: 'cluster', object, evidence: digestOf({ cluster: object }), overridable: true, asks: true };
 }
 
-function isInCluster({ server, name }: Destination): boolean {
+/** The cluster on which Argo CD itself runs. */
+export function isInCluster({ server, name }: Destination): boolean {
   if (name !== undefined) return name === 'in-cluster';
   return server === undefined || IN_CLUSTER.test(plain(server));
 }

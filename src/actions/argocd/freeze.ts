@@ -131,7 +131,8 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   if (!survey) return notHere('Argo CD', elsewhere, situation);
   const evidence = [evidenceOf(survey)];
   const { applications, undecided } = survey;
-  if (applications.length + undecided.length === 0 && only === undefined) return nothingMeant(given, survey);
+  const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
+  if (isNone && only === undefined) return nothingMeant(given, survey);
   const shared = sharedController(survey, situation);
   const sets = setItem(survey, shared, situation);
   const items = [...(sets ? [sets] : [])];
@@ -140,7 +141,8 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   /** What waits only for a person's answer. */
   const asking = new Set(shared && sets ? [sets.key] : []);
   for (const one of applications) {
-    const waitsFor = heldBackBy(one, moving, sets);
+    const isAsked = shared !== undefined && survey.keepers.includes(one.name);
+    const waitsFor = isAsked && sets ? { key: sets.key, because: shared.because } : heldBackBy(one, moving, sets);
     const above = one.terminating ? one.parents.find((name) => deleting.has(name)) : undefined;
     const item = applicationItem(one, survey, waitsFor?.because, situation);
     if (!item) continue;
@@ -249,9 +251,11 @@ function setItem(
   return sets.running === 0 ? undefined : { key, changes: [], ready: 0, because: 'waits for its pods to end' };
 }
 
+const KEEPER = 'it deploys Argo CD itself, and would start the ApplicationSet controller again';
+
 function applicationItem(
   one: ApplicationFacts,
-  { controllerRuns, all }: ArgoSurvey,
+  { controllerRuns, all, keepers }: ArgoSurvey,
   held: string | undefined,
   situation: Situation,
 ): Item | undefined {
@@ -272,7 +276,7 @@ function applicationItem(
       key,
       changes,
       ready: held === undefined ? changes.length : urgent.length,
-      because: held ?? whyActive(one, all),
+      because: held ?? (keepers.includes(one.name) ? KEEPER : whyActive(one, all)),
     };
   const wait = controllerRuns ? waitFor(one) : undefined;
   return wait === undefined ? undefined : { key, changes, ready: 0, because: wait };

@@ -5,7 +5,7 @@ import { UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { type Holders, holdersOf } from '../holding.ts';
-import { type Destination, judgeOf, type Whose } from './clusters.ts';
+import { type Destination, isInCluster, judgeOf, type Whose } from './clusters.ts';
 import { blindnessOf, isComparedNow, OPERATOR, syncSinceFreeze } from './comparison.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, noteOf } from './note.ts';
@@ -102,6 +102,8 @@ export interface ApplicationFacts {
 export interface ArgoSurvey {
   /** In scope, parents before their children. */
   readonly applications: readonly ApplicationFacts[];
+  /** Those among them that are there only because they deploy the ApplicationSet controller, and would start it again. */
+  readonly keepers: readonly string[];
   /** They would be in scope if the cluster that they deploy to were the target's, and nobody can tell. */
   readonly undecided: readonly ApplicationFacts[];
   /** All that there are. */
@@ -153,8 +155,14 @@ export async function surveyArgo(
   const isOurs = (one: ApplicationFacts): boolean =>
     scope.applications !== undefined || one.cluster === 'own' || one.holders?.ours === true;
   const chosen = inScope.filter(isOurs);
+  const emptySets = scope.all ? setNames.filter((name) => !made.has(name)) : [];
+  const meant = withParents(chosen, all);
+  const stopsSets = emptySets.length > 0 || meant.some(({ set }) => set !== undefined);
+  const keeping = new Set(named.flatMap(({ object, name }) => (sets && deploys(object, name, sets) ? name : [])));
+  const keepers = all.filter((one) => keeping.has(one.name) && (stopsSets || one.holders?.ours === true));
   return {
-    applications: rootsFirst(withParents(chosen, all)),
+    applications: rootsFirst(withParents([...keepers, ...meant], all)),
+    keepers: withParents(keepers, all).flatMap(({ name }) => (meant.some((one) => one.name === name) ? [] : name)),
     rivals: [
       ...(chosen.some(({ set }) => set !== undefined) ? moreSets : []),
       ...(await rivalsOf(chosen, kube, namespace, situation)),
@@ -162,10 +170,18 @@ export async function surveyArgo(
     undecided: inScope.filter((one) => one.cluster === 'unknown' && !isOurs(one)),
     all,
     setNames,
-    emptySets: scope.all ? setNames.filter((name) => !made.has(name)) : [],
+    emptySets,
     controllerRuns: controller !== undefined && controller.replicas > 0,
     ...(sets && { sets }),
   };
+}
+
+/** An Argo CD that manages itself has an Application for its own programs. On a hub that one is of no cluster in scope. */
+function deploys(application: KubeObject, name: string, controller: ControllerFacts): boolean {
+  if (trackedBy({ metadata: controller })?.replace('_', '/') === name) return true;
+  const label = `${controller.kind} ${controller.namespace}/${controller.name}`;
+  const isListed = listAt(application, 'status', 'resources').some((one) => resourceLabel(one) === label);
+  return isListed && isInCluster(targetOf(application));
 }
 
 async function rivalsOf(
@@ -334,7 +350,11 @@ function missingBelow(object: KubeObject, all: readonly Named[]): string[] {
   });
 }
 
-function trackedBy({ metadata }: KubeObject): string | undefined {
+function trackedBy({
+  metadata,
+}: {
+  readonly metadata: Pick<KubeObject['metadata'], 'annotations'>;
+}): string | undefined {
   return metadata.annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
 }
 

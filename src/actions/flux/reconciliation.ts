@@ -132,19 +132,30 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
     return { effect: 'changes', items: wanted, ...found };
   }
   const others =
-    remote.length === 0 ? '' : `; left alone, as their kubeconfig leads elsewhere: ${remote.slice(0, 3).join(', ')}`;
+    remote.length === 0 ? '' : `; left alone, with a kubeconfig of their own: ${remote.slice(0, 3).join(', ')}`;
   const because =
     state === 'suspended'
       ? `are suspended${others}`
       : `are as drctl found them${leftHeld(deployers.map(heldOf), situation)}`;
   const held = deployers.map(heldOf);
   const left =
-    state === 'suspended' ? mindOf(strangersLeft(elsewhere).mind, heldAgain(held)) : stillOff(held, situation);
+    state === 'suspended'
+      ? mindOf(strangersLeft(elsewhere).mind, remoteLeft(remote), heldAgain(held))
+      : stillOff(held, situation);
   return {
     effect: 'satisfied',
     because: `all ${deployers.length} Kustomizations and HelmReleases ${because}`,
     ...left,
   };
+}
+
+/** The marks that tell where a kubeconfig leads are gone with a deleted namespace, and drctl reads no Secret for it. */
+function remoteLeft(remote: readonly string[]): string | undefined {
+  const [first] = remote;
+  if (first === undefined) return undefined;
+  const [kind = '', namespace = '', name = ''] = first.split(/[ /]/);
+  const more = remote.length > 1 ? ` and ${remote.length - 1} more` : '';
+  return `Flux goes on for ${first}${more}: drctl does not know where a kubeconfig leads. If it leads to this cluster: flux suspend ${kind.toLowerCase()} ${name} -n ${namespace}`;
 }
 
 const BUSY = 'waits for Flux to end what it has begun';

@@ -7,6 +7,7 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
+import { claimsOfUnreadApplications } from '../unread-kinds.ts';
 import { type HeldBack, heldBackIn } from './held-back.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
@@ -37,7 +38,16 @@ export function mayEndStall({ object, before, after }: Change): boolean {
  */
 export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   const { is } = event;
-  return is && mayGoOn(event, is) ? askedAbout(heldBackIn(view), is) : [];
+  return is && mayGoOn(event, is) ? askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is) : [];
+}
+
+function perhapsPruned(view: ClusterView): HeldBack[] {
+  return claimsOfUnreadApplications(view).map((thing) => ({
+    thing,
+    namespaces: [thing.object.metadata.namespace ?? ''],
+    stuck: 'a sync of Argo CD',
+    why: 'You may not list Applications, so it is not known whether that prunes this claim',
+  }));
 }
 
 /** A deletion waits for a claim that only a pod still keeps, or for that pod. */

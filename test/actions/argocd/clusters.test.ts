@@ -142,6 +142,54 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 1 });
   });
 
+  it('stops that controller also where the set has lost the last Application of this Argo CD', async () => {
+    const metadata = { name: 'teams', namespace: 'argocd', uid: 'teams' };
+    const hub = new Hub(controller(SETS, 'Deployment'), {
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'ApplicationSet',
+      metadata,
+    });
+    await hub.carryOut('freeze', ALL, of('hub', {}, true));
+    expect(hub.find(SETS)['spec']).toEqual({ replicas: 0 });
+    await hub.carryOut('unfreeze', ALL, of('hub', {}, true));
+    expect(hub.find(SETS)['spec']).toEqual({ replicas: 1 });
+  });
+
+  const itself = {
+    namespace: 'argocd',
+    status: { resources: [{ kind: 'Deployment', namespace: 'argocd', name: SETS }] },
+  };
+
+  it.each([ALL, { destination: { namespace: 'shop' } }])(
+    'stops the Application of the hub that would start that controller again: %j',
+    async (scope) => {
+      const others = [app('west-argocd', { ...itself, server: WEST }), app('hub-blog')];
+      const hub = new Hub(
+        controller(SETS, 'Deployment'),
+        app('shop', { server: EAST, set: 'all' }),
+        app('argocd', { ...itself, parent: 'root' }),
+        app('root', { namespace: 'argocd' }),
+        ...others,
+      );
+      expect(await hub.carryOut('freeze', scope, of('east'))).toMatchObject({ effect: 'satisfied' });
+      expect(hub.acting).toEqual(['west-argocd', 'hub-blog']);
+      await hub.carryOut('unfreeze', scope, of('east'));
+      expect(hub.acting).toEqual(['shop', 'argocd', 'root', 'west-argocd', 'hub-blog']);
+    },
+  );
+
+  it('leaves that Application alone until the controller is to be stopped', async () => {
+    const plain = new Hub(controller(SETS, 'Deployment'), app('shop', { server: EAST }), app('argocd', itself));
+    await plain.carryOut('freeze', ALL, of('east'));
+    expect(plain.acting).toEqual(['argocd']);
+    const made = [app('east', { server: EAST, set: 'all' }), app('west', { server: WEST, set: 'all' })];
+    const hub = new Hub(controller(SETS, 'Deployment'), ...made, app('argocd', itself));
+    const asked = await hub.carryOut('freeze', ALL, of('east'));
+    expect(hub.acting).toEqual(['east', 'west', 'argocd']);
+    await hub.carryOut('freeze', ALL, of('east', overriding(asked, `shared:${SETS}`)));
+    expect(hub.acting).toEqual(['west']);
+  });
+
   it('finds an Application that names no namespace by what it has there', async () => {
     const has = (namespace: string) => ({ status: { resources: [{ kind: 'ConfigMap', name: 'a', namespace }] } });
     const hub = new Hub(
