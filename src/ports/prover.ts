@@ -17,6 +17,13 @@ export interface VolumeBefore {
   readonly claim: string;
 }
 
+/** A claim of which the plan said that a Change may delete it. */
+export interface EndangeredClaim {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
 /** What a run was to bring back. */
 export interface Recovered {
   readonly places: readonly RecoveredPlace[];
@@ -34,6 +41,8 @@ export interface Recovered {
   readonly givenUp?: readonly string[];
   /** Handles of volumes that were made since, written to, and set aside: they were to be kept. */
   readonly setAside?: readonly string[];
+  /** Outside `places`, named by Changes that were sent. */
+  readonly endangered?: readonly EndangeredClaim[];
   /** Those of the target's cluster that held data from before the disaster. Absent: they could not be read then. */
   readonly before?: readonly VolumeBefore[];
   /** By its names, its disks are told from those of other clusters. */

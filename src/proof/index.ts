@@ -16,6 +16,7 @@ import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
+import { endangeredFindings } from './endangered.ts';
 import { diskOf, type Scratch } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
@@ -55,7 +56,10 @@ export const prove: Prover = async (recovered, world) => {
     return findings.map((one) => withPlace(one, place.endpoint, recovered));
   });
   const gone = seen(async () => goneFindings(setAside, await disksOf(setAside.filter(isEbsId), world)));
-  const all = [...found, gone.then((findings) => findings.map((one) => withPlace(one, 'cluster', recovered)))];
+  const beside = [gone, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(async (findings) =>
+    (await findings).map((one) => withPlace(one, 'cluster', recovered)),
+  );
+  const all = [...found, ...beside];
   return [...unread, ...(await Promise.all(all)).flat()];
 };
 

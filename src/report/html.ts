@@ -1,5 +1,6 @@
 import { formatDuration } from '../model/duration.ts';
 import { KEPT_TITLE, leftTitle, sortedLeftovers, type Leftover } from './leftovers.ts';
+import { withoutKnownLoss } from './lost.ts';
 import { reportOf, verdictOf, type Report, type ReportInput } from './report.ts';
 
 /** One file without scripts and without anything from elsewhere: it opens in any browser, prints, and fits a phone. */
@@ -84,7 +85,7 @@ function proof({ proof: findings }: Report): string[] {
 /** Beside the proof, also where there is none. */
 function lost({ proof: findings, lost: texts }: Report): string[] {
   if (findings.length === 0) return [];
-  const said = texts.length === 0 ? ['Nothing that drctl knows of.'] : texts;
+  const said = texts.length === 0 ? [withoutKnownLoss(findings)] : texts;
   return ['<h2>Lost</h2>', ...said.map((one) => `<p>${text(one)}</p>`)];
 }
 

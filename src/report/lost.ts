@@ -1,4 +1,5 @@
 import type { RunState } from '../journal/fold.ts';
+import { type Finding, isProven } from '../model/proof.ts';
 import { shortRun } from '../model/short-run.ts';
 import { leftoversOf } from './leftovers.ts';
 
@@ -18,6 +19,11 @@ export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' |
   ];
   if (aside.length === 0) return lost;
   return [...lost, `What was written to new volumes is not copied back. ${aside.join(' ')}`];
+}
+
+/** What stands under "Lost" where `lostIn` has nothing. A finding that a person has accepted may be a loss all the same. */
+export function withoutKnownLoss(findings: readonly Finding[]): string {
+  return isProven(findings) ? 'Nothing that drctl knows of.' : 'Not known. The proof has points that are not ok.';
 }
 
 function asideText(who: string, count: number): string {

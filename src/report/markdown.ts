@@ -1,5 +1,6 @@
 import { formatDuration } from '../model/duration.ts';
 import { KEPT_TITLE, leftTitle, sortedLeftovers, type Leftover } from './leftovers.ts';
+import { withoutKnownLoss } from './lost.ts';
 import { reportOf, verdictOf, type Report, type ReportInput } from './report.ts';
 
 /** What is sent round after an incident: facts first, then what the run left, then the draft that people finish. */
@@ -53,7 +54,7 @@ function proof(report: Report): string[] {
 /** Beside the proof, also where there is none. */
 function lost({ proof: findings, lost: texts }: Report): string[] {
   if (findings.length === 0) return [];
-  const said = texts.length === 0 ? ['Nothing that drctl knows of.'] : texts;
+  const said = texts.length === 0 ? [withoutKnownLoss(findings)] : texts;
   return ['## Lost', '', ...said.map((one) => `- ${line(one)}`), ''];
 }
 

@@ -8,7 +8,7 @@ import type { RunResult } from '../../engine/runs/outcome.ts';
 import { doneChanges, hasEnded, lostChanges, type RunState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { leftoversOf, type Leftover } from '../../report/leftovers.ts';
-import { earlierText, isUnseen, lostIn } from '../../report/lost.ts';
+import { earlierText, isUnseen, lostIn, withoutKnownLoss } from '../../report/lost.ts';
 import { commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
 import { proofLines } from './proof.ts';
 import { capitalised, sentence } from './sentence.ts';
@@ -113,7 +113,7 @@ function proofOf(state: RunState, width: number): string[] {
 function lostTexts(state: RunState): string[] {
   if (!state.proof || !isOver(state)) return [];
   const lost = lostIn(state);
-  return lost.length === 0 ? ['Nothing that drctl knows of.'] : lost;
+  return lost.length === 0 ? [withoutKnownLoss(state.proof.findings)] : lost;
 }
 
 function doneTexts(state: RunState): string[] {

@@ -1,9 +1,10 @@
 import { isProven, worstFirst, type Finding } from '../../model/proof.ts';
 import type { Blobs } from '../../ports/blobs.ts';
-import type { Prover, Recovered, VolumeBefore } from '../../ports/prover.ts';
+import type { EndangeredClaim, Prover, Recovered, VolumeBefore } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { isJsonObject } from '../../model/json.ts';
+import { labelOf } from '../../model/object-ref.ts';
 import { overridesIn } from '../questions/override.ts';
 import { recoveredBy } from '../planning/recovered.ts';
 import type { RunContext } from '../steps/run-context.ts';
@@ -61,6 +62,7 @@ export async function recoveredIn(
   const chosen = [...overridden(state, 'owner'), ...named];
   const givenUp = overridden(state, 'no-volume');
   const setAside = setAsideIn(state);
+  const endangered = endangeredIn(state, recovered?.places ?? []);
   const volumes = state.opened?.volumes;
   const [began] = Object.values(state.steps)
     .map(({ startedAt }) => startedAt)
@@ -73,6 +75,7 @@ export async function recoveredIn(
       ...(chosen.length > 0 && { chosen }),
       ...(givenUp.length > 0 && { givenUp }),
       ...(setAside.length > 0 && { setAside }),
+      ...(endangered.length > 0 && { endangered }),
       ...(planning.cluster && { cluster: planning.cluster }),
       ...(planning.contexts && { contexts: planning.contexts }),
     }
@@ -86,6 +89,20 @@ function setAsideIn({ steps }: Pick<RunState, 'steps'>): string[] {
     .flatMap(({ body: { proof } }) =>
       isJsonObject(proof) && typeof proof['handle'] === 'string' ? [proof['handle']] : [],
     );
+}
+
+/** In the recovered namespaces every claim is looked at anyway. */
+function endangeredIn({ steps }: Pick<RunState, 'steps'>, places: Recovered['places']): EndangeredClaim[] {
+  const claims = Object.values(steps)
+    .flatMap((step) => doneChanges(step))
+    .flatMap(({ consequences = [] }) => consequences)
+    .filter(({ effect, data }) => effect === 'deletes' && data === 'unknown')
+    .map(({ object }) => object)
+    .filter(({ endpoint, kind }) => endpoint === 'cluster' && kind === 'PersistentVolumeClaim')
+    .filter(({ namespace }) => !places.some((place) => place.namespace === namespace));
+  return [...new Map(claims.map((one) => [labelOf(one), one])).values()].flatMap(({ namespace = '', name, uid }) =>
+    uid === undefined ? [] : [{ namespace, name, uid }],
+  );
 }
 
 /** What a person went on in spite of, by the object. */
