@@ -278,8 +278,12 @@ phases:
         with:
           instruction: >-
             Read one known record of ZooKeeper, one of etcd and one of Kafka, and compare them with what you know from before the
-            outage. If one is wrong or missing, answer no: users stay out. Then look at the disks with drctl volumes
+            outage. If one is wrong or missing, answer no: users stay out
           evidence: ['What you read, and when it was written']
+          ifNo: |-
+            If data is wrong or missing, keep the run paused. drctl has deleted no disk.
+            See all disks of each claim: drctl volumes --namespace ${{ params.namespace }}
+            If another disk is the right one: drctl resume --choose ${{ params.namespace }}/CLAIM=VOLUME
           help: |-
             drctl has seen that the members agree. Only you can tell that they hold your data.
             ZooKeeper: kubectl -n ${{ params.namespace }} exec zookeeper-0 -- zkCli.sh ls /brokers/topics

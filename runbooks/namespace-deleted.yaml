@@ -123,8 +123,12 @@ phases:
         with:
           instruction: >-
             Read one known record of each StatefulSet in namespace ${{ params.namespace }}, and compare it with what you know from
-            before the outage. If one is wrong or missing, answer no: nothing else starts. Then look at the disks with drctl volumes
+            before the outage. If one is wrong or missing, answer no: nothing else starts
           evidence: ['What you read, and when it was written']
+          ifNo: |-
+            If data is wrong or missing, keep the run paused. drctl has deleted no disk.
+            See all disks of each claim: drctl volumes --namespace ${{ params.namespace }}
+            If another disk is the right one: drctl resume --choose ${{ params.namespace }}/CLAIM=VOLUME
           help: |-
             drctl has seen that the pods are ready. Only you can tell that they hold your data.
             List the pods: kubectl -n ${{ params.namespace }} get pods

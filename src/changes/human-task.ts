@@ -11,15 +11,17 @@ export interface TaskSpec {
   /** What it is known by in the run. */
   readonly name: string;
   readonly instruction: string;
+  /** What the person reads after they have answered no. */
+  readonly ifNo?: string;
   readonly because?: string;
 }
 
-export function askPerson({ name, instruction, because }: TaskSpec): Change {
+export function askPerson({ name, instruction, ifNo, because }: TaskSpec): Change {
   return allowed({
     kind: 'human/task',
     object: { endpoint: 'person', kind: 'Task', name },
     before: null,
-    after: { instruction },
+    after: { instruction, ...(ifNo !== undefined && { ifNo }) },
     risk: 'safe',
     body: { instruction },
     ...(because !== undefined && { because }),

@@ -77,7 +77,7 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   if (live?.volumeName !== undefined && !live.terminating && live.volumeName !== pv.name && !newer) {
     const text = isWaiting(live)
       ? `claim ${name} asks for ${live.volumeName}, not for its own ${pv.name}, and was never bound: nothing is on it`
-      : `claim ${name} lives on ${live.volumeName}, not on its own ${pv.name}: ${whyNotSwapped(live, question)}`;
+      : `claim ${name} is on ${live.volumeName}, and should be on ${pv.name}: ${whyNotSwapped(live, question)}`;
     return [{ code: 'new-claim', text }];
   }
   const picked = pickedProblem(own, live, question);

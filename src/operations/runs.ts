@@ -106,7 +106,7 @@ export async function findRun(
     `${open.length} runs are unfinished: ${open.map((one) => one.run).join(', ')}`,
     {
       nextSteps: open.map(
-        (one) => `${one.runbook} on ${one.target}, ${one.outcome}: drctl status ${shortRun(one.run)}`,
+        (one) => `the run of ${one.runbook} on ${one.target}, ${one.outcome}: drctl status ${shortRun(one.run)}`,
       ),
     },
   );

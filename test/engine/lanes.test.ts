@@ -117,6 +117,15 @@ describe('lanes', () => {
   }, 60_000);
 });
 
+it('a no to a task says what to type next, with the names of the run and its target', async () => {
+  const ifNo = 'Look: drctl volumes --namespace shop\nThen: drctl resume --choose shop/CLAIM=VOLUME';
+  const bench = new Bench(
+    runbookOf({ p: { look: { uses: 'toy/task', with: { instruction: 'read a record', ifNo } } } }),
+  );
+  const { because } = await bench.run({ script: answers({ task: 'no' }) });
+  expect(because).toMatch(/\nLook: drctl volumes --namespace shop --target \S+.*\nThen: drctl resume \w+ --choose /);
+});
+
 describe('a task that is due before a step', () => {
   it('takes no place on the screen until its step comes, and can be answered before', async () => {
     const built = { people: { call: task('open') }, p: { a: gated, b: gated }, q: { open: {} } };

@@ -10,6 +10,11 @@ const input = z.strictObject({
     .default([])
     .describe('What they are to look at or note down before they say it is done'),
   help: z.string().min(1).optional().describe('How to do it, a hint on each line: shown when they type ?'),
+  ifNo: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('What to do next if something is wrong: shown when the answer no pauses the run'),
 });
 
 /** Done when a person has said so: the journal has the answer, and nothing else shows it. */
@@ -20,7 +25,7 @@ export const humanTask = defineAction<ReadWorld, z.infer<typeof input>, null>({
   input,
   touches: () => [{ endpoint: 'person', verbs: [], kinds: ['Task'], worst: 'safe', atMost: 1 }],
   observe: () => Promise.resolve(null),
-  plan: ({ instruction, evidence, help }, _seen, { address }) => ({
+  plan: ({ instruction, evidence, help, ifNo }, _seen, { address }) => ({
     effect: 'changes',
     items: [
       {
@@ -29,6 +34,7 @@ export const humanTask = defineAction<ReadWorld, z.infer<typeof input>, null>({
           askPerson({
             name: address,
             instruction: withEvidence(instruction, evidence),
+            ...(ifNo !== undefined && { ifNo }),
             ...(help !== undefined && { because: help }),
           }),
         ],

@@ -34,7 +34,8 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     // a claim that was not made too early is not taken off its volume, whatever was chosen: a person does that
     if (claim.chosen !== undefined)
       return [
-        `stop what uses the claim: ${where} scale statefulset NAME --replicas=0`,
+        `see what uses the claim, under "Used By": ${where} describe pvc ${claim.name}`,
+        `stop that: ${where} scale statefulset NAME --replicas=0`,
         `once its volume has policy Retain (kubectl get pv ${live.volumeName}), delete the claim, and its data stays: ${where} delete pvc ${claim.name}`,
         'then run this again, with the same --choose',
       ];

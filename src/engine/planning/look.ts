@@ -196,7 +196,7 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
 }
 
 /** An action knows neither its step nor how the target is called on the command line, and a person may paste it where another context is current. */
-function asTyped(next: string, { at }: Step, id: string, { target, contexts, impactAt }: PlanContext): string {
+export function asTyped(next: string, { at }: Step, id: string, { target, contexts, impactAt }: PlanContext): string {
   const since = impactAt === undefined ? '' : ` --incident-start ${impactAt}`;
   const typed = next
     .replace(' STEP ', ` ${id} `)

@@ -5,13 +5,14 @@ import type { Answer, Choice } from '../../model/question.ts';
 import { shortRun } from '../../model/short-run.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
+import { asTyped } from '../planning/look.ts';
 
 /** Asks for each task in order; "done" is journaled like any other effect. False: not done, the run drains or comes back. */
 export async function performTasks(
   instance: Instance,
   items: readonly Item[],
   planned: PlannedStep,
-  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'recorder'>,
+  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'planning' | 'recorder'>,
 ): Promise<boolean> {
   for (const item of items)
     for (const change of item.changes.slice(0, item.ready))
@@ -24,7 +25,7 @@ async function performTask(
   item: string,
   change: Change,
   planned: PlannedStep,
-  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'recorder'>,
+  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'planning' | 'recorder'>,
 ): Promise<boolean> {
   const answer = await doneBy(instance, change, planned, context);
   if (!answer) return false;
@@ -54,16 +55,13 @@ async function doneBy(
   instance: Instance,
   change: Change,
   planned: PlannedStep,
-  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'recorder'>,
+  context: Pick<RunContext, 'asker' | 'drain' | 'due' | 'planning' | 'recorder'>,
 ): Promise<Answer | undefined> {
   const { step } = instance;
   const mayWait = step.dueBefore !== undefined;
   const before = context.due.neededFor(step);
-  // a runbook does not know the name of its run, and another run may be newer
-  const instruction = instructionOf(change).replace(
-    '(drctl report)',
-    `(drctl report ${shortRun(context.recorder.run)})`,
-  );
+  const instruction = textOf(change, 'instruction', context.recorder.run) ?? change.object.name;
+  const ifNo = textOf(change, 'ifNo', context.recorder.run);
   for (;;) {
     const answer = await context.asker.ask({
       kind: 'task',
@@ -88,7 +86,7 @@ async function doneBy(
     context.drain.start(
       {
         is: 'declined',
-        because: `the answer of ${answer.by} to "${step.title}" is no: it is not done, or something is wrong`,
+        because: `the answer of ${answer.by} to "${step.title}" is no: it is not done, or something is wrong${ifNo === undefined ? '' : `\n${asTyped(ifNo, step, instance.id, context.planning)}`}`,
       },
       instance.id,
     );
@@ -100,7 +98,10 @@ function neededText(before: string | undefined): string {
   return before === undefined ? '' : `\nNeeded before: ${before}`;
 }
 
-function instructionOf(change: Change): string {
-  const instruction = isJsonObject(change.after) ? change.after['instruction'] : undefined;
-  return typeof instruction === 'string' ? instruction : change.object.name;
+/** A runbook does not know the name of its run, and another run may be newer: so the commands in its texts get the name here. */
+function textOf({ after }: Change, field: 'instruction' | 'ifNo', run: string): string | undefined {
+  const text = isJsonObject(after) ? after[field] : undefined;
+  return typeof text === 'string'
+    ? text.replaceAll(/drctl (?:report(?=\))|resume(?= --))/g, (command) => `${command} ${shortRun(run)}`)
+    : undefined;
 }

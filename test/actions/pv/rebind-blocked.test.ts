@@ -156,7 +156,7 @@ const CASES: Case[] = [
   },
   {
     why: 'fact 4: a live claim of that name already has another volume',
-    says: 'lives on pv-empty, not on its own pv-0: a new claim; "newClaims: replace" in the step',
+    says: 'is on pv-empty, and should be on pv-0: a new claim; "newClaims: replace" in the step',
     objects: [...around, pvObject(), claimObject({ volumeName: 'pv-empty' })],
   },
   {

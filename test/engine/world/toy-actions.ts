@@ -169,7 +169,7 @@ const letters = defineAction<ReadWorld, z.infer<typeof texts>, null>({
   }),
 });
 
-const instruction = z.object({ instruction: z.string() });
+const instruction = z.object({ instruction: z.string(), ifNo: z.string().optional() });
 
 const task = defineAction<ReadWorld, z.infer<typeof instruction>, null>({
   name: 'toy/task',
@@ -180,7 +180,7 @@ const task = defineAction<ReadWorld, z.infer<typeof instruction>, null>({
   observe: () => Promise.resolve(null),
   plan: (input) => ({
     effect: 'changes',
-    items: [{ key: 'task', changes: [askSomebody(input.instruction)], ready: 1, because: 'ask' }],
+    items: [{ key: 'task', changes: [askSomebody(input.instruction, input.ifNo)], ready: 1, because: 'ask' }],
   }),
 });
 

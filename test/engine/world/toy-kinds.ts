@@ -34,12 +34,12 @@ export function sendLetter(text: string, probe: boolean): Change {
   };
 }
 
-export function askSomebody(instruction: string): Change {
+export function askSomebody(instruction: string, ifNo?: string): Change {
   return {
     kind: 'toy/task',
     object: { endpoint: 'person', kind: 'Task', name: instruction },
     before: null,
-    after: { instruction },
+    after: { instruction, ...(ifNo !== undefined && { ifNo }) },
     risk: 'safe',
     body: {},
   };
