@@ -1,7 +1,7 @@
 import type { Duplicate } from './explain.ts';
 
 /**
- * Findings that somebody has agreed to: one a line, `KIND [NAMESPACE/]NAME [+ …]: FILE, FILE[; OWNER, OWNER]`; `#` begins a comment. A line
+ * Findings that somebody has agreed to: one a line, `KIND [NAMESPACE/]NAME [+ …]: FILE, FILE[; OWNER, OWNER[; in N clusters]]`; `#` begins a comment. A line
  * without owners, as drctl wrote them before, accepts each of its files once: a second owner of one file is new.
  */
 export interface Accepted {
@@ -15,6 +15,7 @@ interface Entry {
   readonly object: string;
   readonly files: ReadonlySet<string>;
   readonly owners: ReadonlySet<string>;
+  readonly clusters: number;
 }
 
 export function acceptedIn(text: string): Accepted {
@@ -26,6 +27,7 @@ export function acceptedIn(text: string): Accepted {
   const fits = (entry: Entry, one: Duplicate): boolean =>
     entry.line === acceptLine(one) ||
     (entry.object === objectOf(one) &&
+      one.clusters.length <= entry.clusters &&
       one.occurrences.every(({ file }) => entry.files.has(file)) &&
       (entry.owners.size === 0
         ? ownersOf(one).length === 0 || one.occurrences.length <= entry.files.size
@@ -40,7 +42,8 @@ export function acceptedIn(text: string): Accepted {
 export function acceptLine(one: Duplicate): string {
   const files = [...new Set(one.occurrences.map(({ file }) => file))].sort().join(', ');
   const owners = ownersOf(one).join(', ');
-  return `${objectOf(one)}: ${files}${owners === '' ? '' : `; ${owners}`}`;
+  const clusters = one.clusters.length === 0 ? '' : `; in ${one.clusters.length} clusters`;
+  return `${objectOf(one)}: ${files}${owners === '' ? '' : `; ${owners}`}${clusters}`;
 }
 
 function ownersOf({ occurrences }: Duplicate): string[] {
@@ -60,10 +63,12 @@ function withoutRepeats(object: string): string {
 
 function entryOf(line: string): Entry {
   const at = line.indexOf(': ');
-  const [files = '', owners = ''] = at < 0 ? [] : line.slice(at + 2).split('; ');
+  const [tail = '', clusters = '1'] = /; in (\d+) clusters$/.exec(line) ?? [];
+  const [files = '', owners = ''] = at < 0 ? [] : line.slice(at + 2, line.length - tail.length).split('; ');
   return {
     line,
     object: at < 0 ? line : withoutRepeats(line.slice(0, at)),
+    clusters: Number(clusters),
     files: new Set(files.split(', ')),
     owners: new Set(owners.split(', ').filter(Boolean)),
   };

@@ -2,7 +2,7 @@ import type { Duplicate } from './explain.ts';
 import { listed } from './listed.ts';
 
 /**
- * Whether a finding was there before a change: the same object, in no more places, deployed no more often and no less sure; or the same files, whose
+ * Whether a finding was there before a change: the same object, in no more places and clusters, deployed no more often and no less sure; or the same files, whose
  * objects have another name by now. A finding may stand for several objects: each of them was there.
  */
 export function wasThere(before: readonly Duplicate[]): (one: Duplicate) => boolean {
@@ -11,6 +11,7 @@ export function wasThere(before: readonly Duplicate[]): (one: Duplicate) => bool
   const byFiles = Map.groupBy(before, filesOf);
   const isNoWorse = (old: Duplicate, one: Duplicate): boolean =>
     old.occurrences.length >= one.occurrences.length &&
+    old.clusters.length >= one.clusters.length &&
     deployedOf(old) >= deployedOf(one) &&
     (old.certainty === 'duplicate' || one.certainty === 'possible');
   return (one) =>

@@ -46,6 +46,8 @@ export interface Duplicate {
   readonly name: string;
   /** Other names and namespaces under which the same manifests meet. */
   readonly alsoAs: readonly string[];
+  /** As of a collision. */
+  readonly clusters: readonly string[];
   readonly certainty: 'duplicate' | 'possible';
   readonly nature: Nature;
   readonly occurrences: readonly Occurrence[];
@@ -96,6 +98,7 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
     namespace: collision.namespace,
     name: collision.name,
     alsoAs: collision.alsoAs,
+    clusters: collision.clusters,
     certainty: isOpen || (nature === 'copy' && !judging.strict && !isHeldTwice) ? 'possible' : 'duplicate',
     nature,
     occurrences: collision.manifests.map((manifest, index) => occurrenceOf(manifest, targets[index])),
@@ -221,6 +224,9 @@ function reasons(collision: Collision): string[] {
       ? ['one ApplicationSet makes them: its template gives them one name. See the parameters that its generator finds']
       : []),
     ...(alsoAs.length > 0 ? [`These manifests also define ${listed(alsoAs)}`] : []),
+    ...(collision.clusters.length > 0
+      ? [`this is so in ${listed(collision.clusters.map((one) => one || 'the own cluster'))}`]
+      : []),
     ...strayedIn(collision),
     ...(environments.length > 0
       ? [`if ${listed(environments)} are clusters of their own, compare each with itself: --root DIR for each`]

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { hasPlainName, identityOf, isArgoObject, type Surroundings } from './identity.ts';
+import { hasPlainName, homeOf, identityOf, isArgoObject, type Surroundings } from './identity.ts';
 import type { Manifest } from './manifest.ts';
 import { scopeOf, type DefinedScopes } from './scope.ts';
 import { rivalsAmong, sourceOf, variantsOf, type Variants } from './rivals.ts';
@@ -22,6 +22,8 @@ export interface Collision {
   readonly isApart: boolean;
   /** Other names and namespaces under which the same manifests meet: overlays of one base. */
   readonly alsoAs: readonly string[];
+  /** Where the same manifests meet in several clusters: their folders or destinations. Else empty. */
+  readonly clusters: readonly string[];
 }
 
 /** Every group of manifests with one identity, in the order in which the first of each stands in the input. */
@@ -112,7 +114,9 @@ function collisionOf(
   const manifests = left.map((member) => member.manifest);
   const { group = '', kind = '', name = '' } = manifests[0] ?? {};
   const place = left[0]?.place ?? '';
-  return [{ place, group, kind, namespace, name, manifests, byOpenNamespace, byOpenScope, isApart, alsoAs: [] }];
+  return [
+    { place, group, kind, namespace, name, manifests, byOpenNamespace, byOpenScope, isApart, alsoAs: [], clusters: [] },
+  ];
 }
 
 /** Two manifests of one base meet in each overlay: that is one thing to repair. */
@@ -125,6 +129,11 @@ function eachOnce(collisions: readonly Collision[]): Collision[] {
     // in another cluster it has the same name
     const names = new Set(others.map(nameOf));
     names.delete(nameOf(first));
-    return [{ ...first, alsoAs: [...names] }];
+    const clusters = [...new Set([first, ...others].map(clusterOf))].toSorted();
+    return [{ ...first, alsoAs: [...names], clusters: clusters.length > 1 ? clusters : [] }];
   });
+}
+
+function clusterOf({ manifests: [one] }: Collision): string {
+  return one ? homeOf(one) || (one.owner?.oneOf ?? one.owner)?.server || one.owner?.cluster || one.root : '';
 }

@@ -6,6 +6,7 @@ import type { Manifest, Patch } from './manifest.ts';
 import { parseText } from './parse.ts';
 import { settingsOf } from './settings.ts';
 import { isTrue, mapsAt, textOf } from './spelled.ts';
+import { sourcesOfVars, type Steering, type ValueSource } from './steering.ts';
 
 /** What kustomize puts around names, and where it puts objects; `` where a kustomization does not say. */
 export interface Naming {
@@ -47,16 +48,21 @@ export interface Kustomization {
   /** Files or texts under `transformers`, and what they do to names after all else; set like `patches`. */
   readonly transformerSources: readonly PatchSource[];
   readonly transformers: readonly Patch[];
-  /** Those of `replacementFiles` are added when the files are read. */
+  /** One with a `path` is replaced by those of that file when it is read. */
   readonly replacements: readonly JsonObject[];
-  readonly replacementFiles: readonly string[];
+  /** Files under `configurations`, and the sources of `vars`. */
+  readonly configurations: { readonly files: readonly string[]; readonly vars: readonly ValueSource[] };
+  /** Set like `patches`. */
+  readonly steering: readonly Steering[];
+  /** Each entry of `configMapGenerator`, with the files that it reads. */
+  readonly generators: readonly { readonly name: string; readonly text: string; readonly files: readonly string[] }[];
   /** Files that are no objects by themselves: patches, settings, the content of generated objects. */
   readonly parts: ReadonlySet<string>;
   /** ConfigMaps and Secrets whose name has no hash of their content. */
   readonly generated: readonly Generated[];
   /** Objects that it makes, those with a hash included. */
   readonly makes: number;
-  /** Objects whose names are not known here. They are not compared. */
+  /** Objects whose names are not known here. They are not compared. Set like `patches`. */
   readonly renamed: readonly Renamed[];
   /** Files and folders that it names and that are not there: kustomize refuses to build it. Set after a look at the folders. */
   readonly missing: readonly string[];
@@ -117,8 +123,14 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
     transformerSources: listOf(value['transformers']).flatMap((entry) => sourceOf(textOf(entry), inFolder)),
     transformers: [],
     replacements: mapsAt(value, 'replacements'),
-    replacementFiles: textsOf(value['replacements']).map(inFolder),
-    renamed: renamedBy(value),
+    configurations: { files: textsOf(value['configurations']).map(inFolder), vars: sourcesOfVars(value) },
+    steering: [],
+    generators: mapsAt(value, 'configMapGenerator').map((entry) => ({
+      name: textOf(entry['name']) ?? '',
+      text: JSON.stringify(plainOf(entry)),
+      files: partsOf({ configMapGenerator: [entry] }).map(inFolder),
+    })),
+    renamed: [],
     parts: new Set([...patchSources.flatMap(({ path }) => path ?? []), ...partsOf(value).map(inFolder)]),
     generated,
     missing: [],
@@ -133,22 +145,8 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
       ...OTHER_TOOLS.filter((field) => listOf(value[field]).length > 0).map(
         (field) => `drctl does not run its ${field}`,
       ),
-      ...renamedBy(value).map(
-        ({ kind, name }) => `its replacements give ${kind ?? 'objects'} ${name ?? ''} another name`,
-      ),
     ],
   };
-}
-
-/** Objects whose names or namespaces are taken from elsewhere in the build (kustomize docs: replacements). */
-function renamedBy(value: JsonObject): Renamed[] {
-  const targets = listOf(value['replacements']).flatMap((one) => (isJsonObject(one) ? listOf(one['targets']) : []));
-  return targets.filter(isJsonObject).flatMap((target) => {
-    const select = isJsonObject(target['select']) ? target['select'] : {};
-    const isNamed = listOf(target['fieldPaths']).some((path) => /^metadata\.name(?:space)?$/.test(textOf(path) ?? ''));
-    const [kind, name] = [textOf(select['kind']), textOf(select['name'])];
-    return isNamed ? [{ ...(kind !== undefined && { kind }), ...(name !== undefined && { name }) }] : [];
-  });
 }
 
 function withoutVersion(url: string): string {

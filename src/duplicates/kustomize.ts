@@ -2,7 +2,7 @@ import type { NotRead } from '../ports/manifest-files.ts';
 import type { Kustomization } from './kustomization.ts';
 import type { Manifest, TextSource } from './manifest.ts';
 import { named } from './naming.ts';
-import { withTargetNamespaces } from './replacements.ts';
+import { withNamespaces } from './replacements.ts';
 
 /** Deeper than anybody nests kustomizations; and more objects than one repository makes of its files. */
 const MAX_DEPTH = 100;
@@ -83,7 +83,7 @@ export function kustomizer(
     for (const patch of one.patches) objects = objects.flatMap((object) => patch(object) ?? []);
     objects = objects.map((object) => named(object, one.naming));
     for (const setting of one.settings) objects = objects.flatMap((object) => setting(object) ?? []);
-    for (const replacement of one.replacements) objects = withTargetNamespaces(objects, replacement);
+    for (const replacement of one.replacements) objects = withNamespaces(objects, replacement);
     for (const transformer of one.transformers) objects = objects.flatMap((object) => transformer(object) ?? []);
     return objects;
   };

@@ -46,9 +46,9 @@ export interface Placement {
   readonly whyTwice: (one: Manifest) => string | undefined;
 }
 
-/** An owner and the repository that it reads. */
+/** An owner, the folder of its cluster, and the repository that it reads. */
 export function readFrom({ owner, repository }: Deployment): string {
-  return `${owner.label}\0${repository}`;
+  return `${owner.label}\0${owner.home}\0${repository}`;
 }
 
 const AS_WRITTEN = {

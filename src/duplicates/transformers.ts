@@ -1,36 +1,56 @@
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { edited, NOT_KNOWN } from './contents.ts';
-import type { Naming } from './kustomization.ts';
+import { plainOf } from './deploying.ts';
+import { type Naming, type PatchSource, patchSourcesOf } from './kustomization.ts';
 import type { Manifest, Patch } from './manifest.ts';
 import { NO_NAMING, named } from './naming.ts';
 import { parseText } from './parse.ts';
 import { guardsIn } from './settings.ts';
-import { isTrue, textOf } from './spelled.ts';
+import { isTrue, mapsAt, textOf } from './spelled.ts';
+import { namesPlace } from './steering.ts';
 
 export interface Transformers {
   readonly patches: readonly Patch[];
   /** Kinds that may do anything: they are programs. */
   readonly notRun: readonly string[];
+  /** Patches in a transformer. Their `path` is as it is written. */
+  readonly patchSources: readonly PatchSource[];
+  readonly replacements: readonly JsonObject[];
+  /** Transformers that set the place of a deployer by `fieldSpecs`, as JSON. */
+  readonly steering: readonly string[];
 }
 
 /** Built into kustomize, and no matter of names (kustomize api/internal/builtins). The first are no matter of content either. */
 const HARMLESS = /^(?:Annotations|Label)/;
-const OF_CONTENT = /^(?:ImageTag|ReplicaCount|ValueAdd|Replacement|PatchTransformer|PatchJson6902|IAMPolicy)/;
+const OF_CONTENT = /^(?:ImageTag|ReplicaCount|ValueAdd|Replacement|IAMPolicy)/;
 
 /** The transformers of a file that a kustomization names under `transformers`: they work after its own fields. `namespace` replaces their own. */
 export function transformersOf(text: string, namespace?: string): Transformers {
   const patches: Patch[] = [];
   const notRun: string[] = [];
+  const patchSources: PatchSource[] = [];
+  const replacements: JsonObject[] = [];
+  const steering: string[] = [];
   for (const { value } of parseText(text).documents) {
     if (!isJsonObject(value)) continue;
     const kind = textOf(value['kind']) ?? '';
     const naming = textOf(value['apiVersion']) === 'builtin' ? namingOf(kind, value, namespace) : undefined;
-    if (naming) patches.push((one) => (isMeant(one, value, naming) ? named(one, naming) : one));
+    replacements.push(...mapsAt(value, 'replacements'));
+    if (namesPlace(JSON.stringify([value['fieldSpecs'], value['targets']])))
+      steering.push(JSON.stringify(plainOf(value)));
+    if (/^Patch(?:Json6902)?Transformer$/.test(kind))
+      patchSources.push(
+        ...patchSourcesOf(
+          { patches: [{ ...value, patch: value['patch'] ?? value['jsonOp'] ?? null }] },
+          (path) => path,
+        ),
+      );
+    else if (naming) patches.push((one) => (isMeant(one, value, naming) ? named(one, naming) : one));
     else if (OF_CONTENT.test(kind)) patches.push((one) => edited(one, NOT_KNOWN));
     else if (!HARMLESS.test(kind)) notRun.push(kind);
     else patches.push(...marksOf(value));
   }
-  return { patches, notRun };
+  return { patches, notRun, patchSources, replacements, steering };
 }
 
 function namingOf(kind: string, value: JsonObject, given: string | undefined): Naming | undefined {

@@ -4,19 +4,19 @@ import { belowAmong } from './below.ts';
 import { deploymentsOf, isSameLabel } from './deployments.ts';
 import { hasPlainName, type Surroundings } from './identity.ts';
 import { isManaged } from './managed.ts';
-import type { Manifest } from './manifest.ts';
+import type { Manifest, Owner } from './manifest.ts';
 import { keyInCluster } from './moves.ts';
 import { takenFrom } from './prune.ts';
 import type { Standing } from './standing.ts';
 
 /**
  * The last check of a change: each object with data is still with its owner, or something else has told of it. Returns the others, so that a way of
- * deleting which drctl does not know is never taken for "no deletion". `told` are named in the output; `stuck` are labels of owners that cannot sync.
+ * deleting which drctl does not know is never taken for "no deletion". `told` are named in the output; `isStuck` tells owners that cannot sync.
  */
 export function unaccountedFor(
   { before, after }: Pick<Standing, 'before' | 'after'>,
   told: readonly Manifest[],
-  stuck: ReadonlySet<string>,
+  isStuck: (owner: Owner | undefined) => boolean,
   surroundings: Surroundings,
 ): Manifest[] {
   const keyOf = (one: Manifest): string => `${one.root}\0${keyInCluster(one, surroundings)}`;
@@ -33,7 +33,7 @@ export function unaccountedFor(
       .filter((is) => keyOf(is) === keyOf(was) || is.namespace === undefined || was.namespace === undefined)
       .some((is) => hasSameOwner(was, is, builders));
   return before
-    .filter((one) => holdsData(one) && mayBeDeleted(one) && !stuck.has(one.owner?.label ?? ''))
+    .filter((one) => holdsData(one) && mayBeDeleted(one) && !isStuck(one.owner))
     .filter((one) => !settled.has(one) && !named.has(keyOf(one)) && !stays(one));
 }
 

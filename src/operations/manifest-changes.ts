@@ -42,7 +42,7 @@ import {
 } from './dropped-objects.ts';
 import { remadeAmong } from './remade-objects.ts';
 import { valuesOf, type Scan } from './scan-manifests.ts';
-import { abandonedIn, brokenAmong, stuckIn, withoutUnreached } from './stuck-owners.ts';
+import { abandonedIn, brokenAmong, type Stuck, stuckIn, withoutUnreached } from './stuck-owners.ts';
 import { withOwners } from './taken-along.ts';
 import {
   armedAmong,
@@ -120,7 +120,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
     ...known.stayers.map(({ deployer }) => deployer),
     ...known.waiting,
   ];
-  const unaccounted = unaccountedFor(standing, told, new Set(known.stuck), surroundings);
+  const unaccounted = unaccountedFor(standing, told, known.stuck.has, surroundings);
   const named = new Set(
     [...told, ...[...known.applications, ...known.moved].map((one) => one.before)].map(
       ({ kind, name }) => `${kind} ${name}`,
@@ -129,7 +129,7 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   const lost = lostByNamesakes(earlier, later).filter(({ kind, name }) => !named.has(`${kind} ${name}`));
   return {
     ...known,
-    stuck: withoutUnreached(known.stuck, earlier, later),
+    stuck: withoutUnreached(known.stuck.labels, earlier, later),
     unaccounted: [
       ...crossed.changed,
       ...lost,
@@ -141,7 +141,10 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   };
 }
 
-type Judged = Omit<ManifestChanges, 'unaccounted'> & { readonly recomputed: readonly Manifest[] };
+type Judged = Omit<ManifestChanges, 'unaccounted' | 'stuck'> & {
+  readonly stuck: Stuck;
+  readonly recomputed: readonly Manifest[];
+};
 
 /** What drctl can no longer compute may still be there: an object of a set with another template or of another source, or one whose new name has a variable. */
 function certainOf(known: Judged, hidden: ReadonlySet<Manifest>, { before }: Standing): Judged {
@@ -193,7 +196,7 @@ async function judgedChanges(
   const values = await valuesOf([...gone, ...[...leaving, ...handovers].map(({ manifest }) => manifest)], before);
   const stuck = await stuckIn(earlier, later, broken);
   const handedOver = handovers
-    .filter(({ from }) => !stuck.has(from.label))
+    .filter(({ from }) => !stuck.has(from))
     .map((one) => handedOverOf(one, values.get(one.manifest), stuck));
   const remade = await remadeAmong(found.kept, before, after);
   const files = await filesLeft(gone, later);
@@ -201,11 +204,11 @@ async function judgedChanges(
   const whyGone = (one: Manifest): string =>
     `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
-  const isStuck = (one: Manifest): boolean => stuck.has(one.owner?.label ?? '') || isAbandoned(one);
+  const isStuck = (one: Manifest): boolean => stuck.has(one.owner) || isAbandoned(one);
   return {
     moved: moved.filter(({ before: one }) => !isStuck(one)),
-    applications: applications.map((one) => ({ ...one, isStuck: stuck.has(labelOf(one.after)) })),
-    stuck: [...stuck],
+    applications: applications.map((one) => ({ ...one, isStuck: stuck.labels.includes(labelOf(one.after)) })),
+    stuck,
     revised: revisedAmong(found.kept),
     renamedReleases: renamedReleases(found.kept),
     stayers: stayersAmong(before.manifests, after.manifests, found.kept, isPrunable),
@@ -244,7 +247,7 @@ async function waitingAmong(
   earlier: Scan,
   later: Scan,
 ): Promise<Manifest[]> {
-  const isData = (one: Manifest): boolean => takenFrom(one) !== undefined;
+  const isData = (one: Manifest): boolean => takenFrom(one) !== undefined || one.installs !== undefined;
   return [
     ...(await inChangedFiles(gone.filter(isData), earlier, later)),
     ...(await leftBrokenFiles([...broken].filter(isData), earlier, later)),
@@ -263,9 +266,9 @@ function archivedAmong(
   return unused;
 }
 
-function handedOverOf(one: Handover, value: unknown, stuck: ReadonlySet<string>): HandedOver {
+function handedOverOf(one: Handover, value: unknown, stuck: Stuck): HandedOver {
   const { manifest, from, to, isOwnerDeleted } = one;
-  const isToStuck = stuck.has(to.label);
+  const isToStuck = stuck.has(to);
   const because = `it goes to ${to.label}, ${isToStuck ? 'which cannot sync' : `and ${from.label} can delete it first`}`;
   return { ...one, ...prunedOf(manifest, value, because, isOwnerDeleted), isToStuck };
 }

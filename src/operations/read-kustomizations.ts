@@ -7,7 +7,10 @@ import {
 } from '../duplicates/kustomization.ts';
 import type { Patch } from '../duplicates/manifest.ts';
 import { parseText } from '../duplicates/parse.ts';
-import { isJsonObject } from '../model/json.ts';
+import { renamedBy, steeringOf } from '../duplicates/replacements.ts';
+import { textOf as textIn } from '../duplicates/spelled.ts';
+import { copiesToPlace, namesPlace, type Steering } from '../duplicates/steering.ts';
+import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { isChartFile, isRendererFile } from '../duplicates/roles.ts';
 import { transformersOf } from '../duplicates/transformers.ts';
 import type { ManifestFile, ManifestFiles, ManifestListing, NotRead } from '../ports/manifest-files.ts';
@@ -99,32 +102,89 @@ async function findFirst(paths: readonly string[], from: ManifestFiles): Promise
 async function readOne(file: ManifestFile, from: ManifestFiles): Promise<Kustomization | undefined> {
   const text = await from.read(file).catch(() => undefined);
   const one = text === undefined ? undefined : kustomizationOf(file.shown, text);
-  if (!one || one.patchSources.length + one.transformerSources.length + one.replacementFiles.length === 0) return one;
-  // patches need a library that nothing else here does
-  const { patchesOf } = await import('../duplicates/patches.ts');
-  const patches: Patch[] = [];
-  const missing: string[] = [];
-  for (const source of one.patchSources) {
-    const found = await textOf(source, from);
-    patches.push(...patchesOf(found ?? '', source));
+  if (!one) return undefined;
+  const own = await patchesIn(one.patchSources, from);
+  const later = await transformersIn(one, from);
+  const replacements: JsonObject[] = [];
+  for (const entry of [...one.replacements, ...later.replacements]) {
+    const path = textIn(entry['path']);
+    const found = path === undefined ? undefined : await textOf({ path: join(one.folder, path) }, from);
+    replacements.push(
+      ...(found === undefined ? [entry] : [parseText(found).documents[0]?.value].flat().filter(isJsonObject)),
+    );
+  }
+  const configurations = await Promise.all(one.configurations.files.map((path) => textOf({ path }, from)));
+  const steering = [
+    ...own.steering,
+    ...later.steering,
+    ...replacements.flatMap((each) => steeringOf(each) ?? []),
+    ...configurations
+      .filter((each = '') => namesPlace(each))
+      .map((each) => ({
+        by: 'configurations',
+        text: JSON.stringify([each, one.naming]),
+        sources: one.configurations.vars,
+      })),
+  ];
+  const unapplied = [...new Set(steering.flatMap(({ by }) => by ?? []))].map(
+    (by) =>
+      `its ${by} set a path or destination of a deployer. drctl does not apply that, and takes what the manifest says`,
+  );
+  const renamed = replacements.flatMap(renamedBy);
+  const renamings = renamed.map(
+    ({ kind = 'objects', name = '' }) => `its replacements give ${kind} ${name} another name`,
+  );
+  return {
+    ...one,
+    renamed,
+    patches: own.patches,
+    missing: own.missing,
+    transformers: later.patches,
+    replacements,
+    steering,
+    notSeen: [...one.notSeen, ...renamings, ...later.notSeen, ...unapplied],
+  };
+}
+
+async function patchesIn(sources: readonly PatchSource[], from: ManifestFiles) {
+  const read = { patches: [] as Patch[], missing: [] as string[], steering: [] as Steering[] };
+  for (const source of sources) {
+    // patches need a library that nothing else here does
+    const { patchesOf } = await import('../duplicates/patches.ts');
+    const text = await textOf(source, from);
+    read.patches.push(...patchesOf(text ?? '', source));
+    if (text !== undefined && copiesToPlace(text)) read.steering.push({ by: 'patches', text, sources: [] });
     // one that is encrypted is there
-    if (found === undefined && source.path !== undefined && !(await from.find(source.path))) missing.push(source.path);
+    if (text === undefined && source.path !== undefined && !(await from.find(source.path)))
+      read.missing.push(source.path);
   }
-  const transformers: Patch[] = [];
-  const notSeen = [...one.notSeen];
-  for (const source of one.transformerSources) {
-    const { text: found, namespace } = await transformerIn(source, from);
-    const { patches: changes, notRun } = transformersOf(found ?? '', namespace);
-    transformers.push(...changes);
-    const names = found === undefined ? [basename(source.path ?? '')] : notRun;
-    notSeen.push(...names.map((name) => `drctl does not run its transformer ${name}`));
+  return read;
+}
+
+async function transformersIn({ transformerSources, folder }: Kustomization, from: ManifestFiles) {
+  const read = {
+    patches: [] as Patch[],
+    replacements: [] as JsonObject[],
+    steering: [] as Steering[],
+    notSeen: [] as string[],
+  };
+  for (const source of transformerSources) {
+    const { text, namespace } = await transformerIn(source, from);
+    const found = transformersOf(text ?? '', namespace);
+    const inner = await patchesIn(
+      found.patchSources.map((one) => (one.path === undefined ? one : { ...one, path: join(folder, one.path) })),
+      from,
+    );
+    read.patches.push(...found.patches, ...inner.patches);
+    read.replacements.push(...found.replacements);
+    read.steering.push(
+      ...inner.steering,
+      ...found.steering.map((one) => ({ by: 'transformers', text: one, sources: [] })),
+    );
+    const names = text === undefined ? [basename(source.path ?? '')] : [...found.notRun, ...inner.missing];
+    read.notSeen.push(...names.map((name) => `drctl does not run its transformer ${name}`));
   }
-  const replacements = [...one.replacements];
-  for (const path of one.replacementFiles) {
-    const [document] = parseText((await textOf({ path }, from)) ?? '').documents;
-    replacements.push(...[document?.value].flat().filter(isJsonObject));
-  }
-  return { ...one, patches, transformers, replacements, missing, notSeen };
+  return read;
 }
 
 /** Folders that name each other end here. */

@@ -26,6 +26,7 @@ import { overrideIn } from '../duplicates/source-overrides.ts';
 import type { JsonObject } from '../model/json.ts';
 import { parameterFilesOf } from './parameter-files.ts';
 import { readKustomizations } from './read-kustomizations.ts';
+import { type Readers, unappliedPlaces } from './unapplied-places.ts';
 
 /** Paths whose manifests go to one cluster. */
 export interface InputRoot {
@@ -169,7 +170,8 @@ async function scanRoot(
   for (const { file, line, kind } of placement.leftOut)
     into.ignored.push({ file, line, reason: `${kind} was printed by a cluster, and nothing here deploys it` });
   into.unreadable.push(...placement.problems);
-  for (const one of placement.unread) into.unread.push(one);
+  const unapplied = await unappliedPlaces(kustomizations, [...read.manifests, ...placed], readersOf(into, from));
+  for (const one of [...placement.unread, ...unapplied]) into.unread.push(one);
   into.placements.set(root, { whyTwice: placement.whyTwice, builtBy: placement.builtBy });
   for (const one of placement.stuck) into.stuck.add(one);
   for (const one of placement.idle) {
@@ -181,6 +183,13 @@ async function scanRoot(
   into.notSeen.unshift(...placement.notSeen);
   into.notSeen.push(...variablesNotSeen(placed), ...chartsNotSeen(placed));
   if (placement.manifests.some(({ owner }) => owner?.tool === 'flux')) await noteIgnoreFiles(given, from, into);
+}
+
+function readersOf(into: Gathered, from: ManifestFiles): Readers {
+  return {
+    textOf: async (path) => (await unreadFile(path, from)).how,
+    valuesOf: (manifests) => valuesOf(manifests, { reread: rereading(into, from) }),
+  };
 }
 
 async function noteIgnoreFiles(given: readonly string[], from: ManifestFiles, into: Gathered): Promise<void> {

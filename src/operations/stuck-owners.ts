@@ -3,19 +3,25 @@ import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
 import { homeFolder, homeOf } from '../duplicates/identity.ts';
-import type { Manifest } from '../duplicates/manifest.ts';
+import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { KEY_TWICE } from '../duplicates/parse.ts';
 import { readFrom } from '../duplicates/place.ts';
 import { guardOf, prunableAmong } from '../duplicates/prune.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import { NOTHING, type Scan } from './scan-manifests.ts';
 
+export interface Stuck {
+  readonly labels: readonly string[];
+  /** An owner of the same name in another cluster may well sync. */
+  readonly has: (owner: Owner | undefined) => boolean;
+}
+
 /**
  * Owners that read a folder of the same repository as before, which is not there or names what is not there. Argo CD reports "app path does not
  * exist" and syncs nothing, Flux reports that the path is not found: neither prunes before it has built the folder. The same holds for the owners of
  * `broken`: objects whose file cannot be read any more.
  */
-export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): Promise<ReadonlySet<string>> {
+export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Manifest>): Promise<Stuck> {
   const deployments = before.manifests.flatMap(deploymentsOf);
   // a copy in an archive reads nothing
   const live = after.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)));
@@ -26,19 +32,30 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
       .filter((key) => after.stuck.has(key)),
   );
   const lost = deployments.filter((one) => failing.has(readFrom(one)) && !before.stuck.has(readFrom(one)));
-  const stuck = new Set(
-    [...lost, ...(await leftWithoutFolder(before, after, live)), ...broken].flatMap(({ owner }) =>
-      isManaged(owner) ? owner.label : [],
+  const owners = [...lost, ...(await leftWithoutFolder(before, after, live)), ...broken].flatMap(({ owner }) =>
+    isManaged(owner) ? owner : [],
+  );
+  const stuck = new Map(owners.map((owner) => [keyOf(owner), owner]));
+  // an owner below it stays in the cluster; one that can still be read goes on with its own folder
+  const read = new Set(live.flatMap(deploymentsOf).map(({ owner }) => keyOf(owner)));
+  const unread = before.manifests.flatMap((one) =>
+    deploymentsOf(one).flatMap(({ owner }) =>
+      one.owner && !read.has(keyOf(owner)) ? { above: keyOf(one.owner), owner } : [],
     ),
   );
-  // an owner below it stays in the cluster; one that can still be read goes on with its own folder
-  const read = new Set(live.map(labelOf));
-  const unread = before.manifests.filter((one) => one.deploys && !read.has(labelOf(one)));
-  // a Set gives what is added while it is read
-  for (const label of stuck)
-    for (const one of unread)
-      if (one.owner?.label === label) for (const { owner } of deploymentsOf(one)) stuck.add(owner.label);
-  return stuck;
+  // a Map gives what is added while it is read
+  for (const key of stuck.keys())
+    for (const { above, owner } of unread) if (above === key) stuck.set(keyOf(owner), owner);
+  const all = [...stuck.values()];
+  const everywhere = new Set(all.filter(({ home }) => home.includes('${')).map(({ label }) => label));
+  return {
+    labels: [...new Set(all.map(({ label }) => label))],
+    has: (owner) => owner !== undefined && (stuck.has(keyOf(owner)) || everywhere.has(owner.label)),
+  };
+}
+
+function keyOf({ label, home }: Owner): string {
+  return `${label}\0${home}`;
 }
 
 /** An owner below a stuck one only seems stuck, since drctl no longer comes to it. In the cluster it goes on. */

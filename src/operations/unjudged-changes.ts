@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path/posix';
 import { isPutAway } from '../duplicates/apart.ts';
 import { dataKindsIn, dependenciesIn } from '../duplicates/chart-folders.ts';
-import { type Deployment, deploymentsOf, labelOf, ownerOf } from '../duplicates/deployments.ts';
+import { deploymentsOf, labelOf, ownerOf } from '../duplicates/deployments.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import type { Move } from '../duplicates/moves.ts';
@@ -13,12 +13,9 @@ import type { Scan } from './scan-manifests.ts';
 
 /** Owners that could not be built before, and can now. They do at once all that has been committed since their last sync. */
 export function mendedIn(before: Scan, after: Scan): string[] {
-  const [were, are] = [before, after].map(({ manifests }) => Map.groupBy(manifests.flatMap(deploymentsOf), readFrom));
-  const clustersOf = (all: readonly Deployment[] = []): number => new Set(all.map(({ owner }) => owner.home)).size;
-  const mended = [...before.stuck]
-    // the one that was stuck may have gone with its cluster
-    .filter((key) => !after.stuck.has(key) && clustersOf(are?.get(key)) >= clustersOf(were?.get(key)))
-    .flatMap((key) => are?.get(key) ?? []);
+  const mended = after.manifests
+    .flatMap(deploymentsOf)
+    .filter((one) => before.stuck.has(readFrom(one)) && !after.stuck.has(readFrom(one)));
   return [...new Set(mended.flatMap(({ owner }) => (owner.prunes || owner.cascades ? owner.label : [])))];
 }
 

@@ -18,12 +18,8 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
   const top = (await git(['rev-parse', '--show-toplevel'], 'NotARepository')).toString().replace(/\r?\n$/, '');
   const name = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`];
   const commit = (await git(name, 'UnknownRevision', { subject: revision })).toString().trim();
-  const entries = await git(['ls-tree', '-r', '-z', '--full-tree', commit], 'UnknownRevision');
-  const [tree, links] = [treeOf(entries, FILE), treeOf(entries, LINK)];
-  const targets = await contents(
-    links.map(({ blob }) => blob),
-    git,
-  );
+  const { tree, links, contents } = await withSubmodules(commit, top, git);
+  const targets = await contents(links.map(({ blob }) => blob));
   const leadsTo = new Map(links.map(({ path, blob }) => [`${top}/${path}`, targets.get(blob)?.toString() ?? '']));
   const byPath = new Map(tree.map((file) => [`${top}/${file.path}`, file.blob]));
   const here = await realpath('.');
@@ -55,8 +51,8 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
     },
     repository: repositoryAround,
     read: async (file) => {
-      texts ??= contents([...wanted], git);
-      const bytes = (await texts).get(file.key) ?? (await contents([file.key], git)).get(file.key);
+      texts ??= contents([...wanted]);
+      const bytes = (await texts).get(file.key) ?? (await contents([file.key])).get(file.key);
       if (!bytes) throw new Error(`git has no content for it at ${revision}`);
       return decoded(bytes);
     },
@@ -83,9 +79,36 @@ interface TreeFile {
   readonly blob: string;
 }
 
-/** `MODE TYPE HASH\tPATH\0`. Submodules are neither. */
+/** `MODE TYPE HASH\tPATH\0`. */
 const FILE = /^100[0-7]{3} blob ([0-9a-f]+)\t(.+)$/s;
 const LINK = /^120000 blob ([0-9a-f]+)\t(.+)$/s;
+const SUBMODULE = /^160000 commit ([0-9a-f]+)\t(.+)$/s;
+
+/** The files and links of a commit, with those of each submodule whose commit is on this disk. Others are empty, as they are in the work tree. */
+async function withSubmodules(commit: string, top: string, git: Git) {
+  const list = (name: string, from: Git): Promise<Buffer> =>
+    from(['ls-tree', '-r', '-z', '--full-tree', name], 'UnknownRevision');
+  const entries = await list(commit, git);
+  const [tree, links] = [treeOf(entries, FILE), treeOf(entries, LINK)];
+  const elsewhere = new Map<string, Git>();
+  for (const { path, blob } of treeOf(entries, SUBMODULE)) {
+    // `git rm` leaves the repository of a submodule there
+    const folder = [join(top, path, '.git'), join(top, '.git', 'modules', path)].find((one) => existsSync(one));
+    if (folder === undefined) continue;
+    const inner = gitIn(top, ['--git-dir', folder, '--work-tree', top]);
+    const found = await list(blob, inner).catch(() => Buffer.alloc(0));
+    for (const file of treeOf(found, FILE)) {
+      tree.push({ ...file, path: `${path}/${file.path}` });
+      elsewhere.set(file.blob, inner);
+    }
+  }
+  const contents = async (blobs: readonly string[]): Promise<Map<string, Buffer>> => {
+    const byRepository = Map.groupBy(blobs, (blob) => elsewhere.get(blob) ?? git);
+    const parts = await Promise.all([...byRepository].map(([from, some]) => contentsIn(some, from)));
+    return new Map(parts.flatMap((part) => [...part]));
+  };
+  return { tree, links, contents };
+}
 
 /** Links that lead to each other end here. */
 const MOST_LINKS = 8;
@@ -167,7 +190,7 @@ function unreadableOf(paths: readonly string[]): NotRead[] {
 }
 
 /** All blobs in one process: `HASH blob SIZE\n` and as many bytes, for each. */
-async function contents(blobs: readonly string[], git: Git): Promise<Map<string, Buffer>> {
+async function contentsIn(blobs: readonly string[], git: Git): Promise<Map<string, Buffer>> {
   const found = new Map<string, Buffer>();
   if (blobs.length === 0) return found;
   const out = await git(['cat-file', '--batch'], 'UnknownRevision', { input: `${blobs.join('\n')}\n` });
@@ -189,13 +212,13 @@ type Git = ReturnType<typeof gitIn>;
 const QUIET = ['-c', 'core.fsmonitor=false', '-c', 'core.hooksPath=/dev/null', '-c', 'protocol.allow=never'];
 const QUIET_ENV = { GIT_OPTIONAL_LOCKS: '0', GIT_NO_LAZY_FETCH: '1', GIT_TERMINAL_PROMPT: '0', LC_ALL: 'C' };
 
-function gitIn(folder: string) {
+function gitIn(folder: string, options: readonly string[] = []) {
   return async (
     args: readonly string[],
     code: Failure,
     { subject = '', input }: { readonly subject?: string; readonly input?: string } = {},
   ): Promise<Buffer> => {
-    const result = await execa('git', [...QUIET, '-C', folder, ...args], {
+    const result = await execa('git', [...QUIET, '-C', folder, ...options, ...args], {
       encoding: 'buffer',
       reject: false,
       stripFinalNewline: false,

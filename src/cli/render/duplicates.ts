@@ -25,6 +25,7 @@ export function duplicatesJson(report: DuplicatesReport): unknown {
       namespace: one.namespace ?? null,
       name: one.name,
       certainty: one.certainty,
+      clusters: one.clusters,
       occurrences: one.occurrences.map((where) => ({ ...where, namespace: where.namespace ?? null })),
       nature: one.nature,
       because: one.because,
