@@ -243,7 +243,7 @@ async function workloadsIn(
   const { meant, databases } = said;
   const kube = world.kube(endpoint);
   const [pods, lasting, ...workloads] = await Promise.all([
-    kube.facts('v1', 'Pod', { namespace }, podOf),
+    kube.facts('v1', 'Pod', { namespace }, (one) => podOf(one, said.pods)),
     kube.facts('v1', 'PersistentVolumeClaim', { namespace }, (one) => (scratchOf(one) ? [] : [one.metadata.name])),
     ...WORKLOADS.map((kind) => served(kind, namespace, kube)),
   ]);

@@ -20,6 +20,8 @@ export interface FromManifests {
   readonly meant: readonly Meant[];
   readonly databases: readonly Resource[];
   readonly services: readonly Meant[];
+  /** Those that no controller makes again. */
+  readonly pods: readonly Meant[];
   /** Of Flux. */
   readonly releases: readonly KubeObject[];
   /** Names of their PersistentVolumes. */
@@ -55,6 +57,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
       .filter((one) => isOfDatabase(one.apiVersion, one.kind) || asksForStorage(one) || isBareSet(one))
       .map((one) => ({ ...meantBy(one), wantsPods: wantsPods(one), keepsData: keepsData(one) })),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
+    pods: objects.filter(({ kind, metadata }) => kind === 'Pod' && metadata.ownerReferences === undefined).map(meantBy),
     releases: objects.filter(
       ({ apiVersion, kind }) => kind === 'HelmRelease' && apiVersion.startsWith('helm.toolkit.fluxcd.io/'),
     ),

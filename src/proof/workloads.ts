@@ -125,16 +125,20 @@ function membersOf(set: KubeObject): string[] {
   return Array.from({ length: count }, (_, at) => `${set.metadata.name}-${start + at}`);
 }
 
-export function podOf(pod: KubeObject): Pod {
+/** `meant` are the pods of the manifests: one of them that has failed has not done its work. */
+export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
+  const { name, namespace } = pod.metadata;
+  const isMeant = meant.some((one) => one.name === name && (one.namespace ?? namespace) === namespace);
+  const phase = textAt(pod, 'status', 'phase');
   const conditions = listAt(pod, 'status', 'conditions');
   const ready = conditions.find((one) => textAt(one, 'type') === 'Ready');
   const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller === true);
   return {
-    name: pod.metadata.name,
+    name,
     isReady: textAt(ready, 'status') === 'True',
     labels: pod.metadata.labels,
     claims: claimsIn(listAt(pod, 'spec', 'volumes')),
-    hasEnded: ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase') ?? ''),
+    hasEnded: phase === 'Succeeded' || (phase === 'Failed' && !isMeant),
     because: reasonOf(pod, conditions),
     ...(owner && { owner: `${owner.kind} ${owner.name}` }),
   };

@@ -85,7 +85,7 @@ export function keepResources(one: ApplicationFacts, endpoint: At): Change {
     before: { metadata: { finalizers: [...one.finalizers] } },
     after: { metadata: { finalizers: kept } },
     risk: 'disruptive',
-    because: 'its deletion stops deleting: what is left of it stays, and belongs to no Application',
+    because: 'its deletion stops deleting, and starts no hook: what is left of it stays, and belongs to no Application',
   });
 }
 

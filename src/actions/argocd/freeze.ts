@@ -22,9 +22,12 @@ import {
   takeAutomation,
 } from './changes.ts';
 import { clusterLabelOf } from './clusters.ts';
+import { argoMarkOf } from './parents.ts';
 import {
   type Doubt,
+  fluxLeft,
   othersLeft,
+  parentsLeft,
   rivalDoubts,
   setsLeft,
   sharedController,
@@ -33,7 +36,6 @@ import {
 } from './shared.ts';
 import {
   type ApplicationFacts,
-  argoMarkOf,
   type ArgoSurvey,
   isInstalled,
   namesOneScope,
@@ -121,9 +123,11 @@ async function observe(
 
 const BY_LABEL = 'by label: ';
 
-/** Argo CD 2 marks by a label that Helm writes too. So it counts only where this Argo CD has an Application of that name. */
+/** Argo CD 2 marks by a label. The default one, which Helm writes too, counts only where this Argo CD has an Application of that name. */
 function labelMarkOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
-  const name = labels['argocd.argoproj.io/instance'] ?? labels['app.kubernetes.io/instance'];
+  const own = labels['argocd.argoproj.io/instance'];
+  if (own !== undefined) return `Application ${own.replace('_', '/')}`;
+  const name = labels['app.kubernetes.io/instance'];
   return name === undefined ? undefined : `${BY_LABEL}Application ${name.replace('_', '/')}`;
 }
 
@@ -171,7 +175,9 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
       ...syncsMeanwhile(applications),
       ...mindOf(
         strangersLeft(elsewhere).mind,
+        fluxLeft(survey, situation),
         setsLeft(survey),
+        parentsLeft(survey),
         othersLeft(survey),
         appliedAgain(applications.map(({ name, annotations }) => ({ name: `Application ${name}`, annotations }))),
       ),

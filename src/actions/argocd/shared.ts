@@ -1,7 +1,7 @@
 import { type Guard, isOverridden, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
-import { clusterGuard, clusterLabelOf } from './clusters.ts';
+import { clusterGuard, clusterLabelOf, isInCluster } from './clusters.ts';
 import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 
 /** Something that a freeze may not decide by itself: what it would stop beyond the target's cluster. */
@@ -90,6 +90,24 @@ export function setsLeft({ sets, setNames }: ArgoSurvey): string | undefined {
   if (!sets || sets.replicas === 0 || setNames.length === 0) return undefined;
   const names = `${setNames.slice(0, 3).join(', ')}${setNames.length > 3 ? ' and others' : ''}`;
   return `ApplicationSet ${names} can still make a new Application that deploys here, for example after a revert. Do not merge one until the recovery is over`;
+}
+
+/** An app of apps that has pruned its child for this place is above nothing in scope. After a revert it makes the child again. */
+export function parentsLeft({ all }: ArgoSurvey): string | undefined {
+  const above = new Set(all.flatMap(({ parents }) => parents));
+  const [first, ...more] = all.filter(
+    (one) => one.acts && (above.has(one.name) || (isInCluster(one.to) && one.namespaces.includes(one.namespace))),
+  );
+  if (!first) return undefined;
+  return `Application ${first.name}${more.length > 0 ? ` and ${more.length} more` : ''} can still make a new Application that deploys here, for example after a revert. Do not merge one until the recovery is over`;
+}
+
+/** drctl suspends only the Flux of the target's cluster. One beside an Argo CD elsewhere gives its Applications their auto-sync back. */
+export function fluxLeft({ applications }: ArgoSurvey, { cluster }: Situation): string | undefined {
+  const [first, ...more] = new Set(applications.flatMap(({ flux }) => flux ?? []));
+  if (first === undefined || cluster?.hasArgocd !== false) return undefined;
+  const [kind = '', namespace = '', name = ''] = first.split(/[ /]/);
+  return `On the cluster of Argo CD, ${first}${more.length > 0 ? ` and ${more.length} more` : ''} of Flux can switch sync on again. Suspend it there: flux suspend ${kind.toLowerCase()} ${name} -n ${namespace}`;
 }
 
 /** Such a sync may have pruned, or undone what the run has done. */

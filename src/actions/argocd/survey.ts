@@ -9,12 +9,15 @@ import { type Destination, isInCluster, judgeOf, type Whose } from './clusters.t
 import { blindnessOf, isComparedNow, OPERATOR, syncSinceFreeze } from './comparison.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, noteOf } from './note.ts';
+import { fluxParentOf, missingBelow, type Named, parentsOf, trackedBy } from './parents.ts';
 
 export const ARGO_API = 'argoproj.io/v1alpha1';
 export const REFRESH = 'argocd.argoproj.io/refresh';
 export const SKIP_RECONCILE = 'argocd.argoproj.io/skip-reconcile';
 
-const CASCADING = 'resources-finalizer.argocd.argoproj.io';
+const CASCADING = /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
+/** Argo CD runs PostDelete hooks as soon as the cascade is over (argo-cd controller/appcontroller.go, finalizeApplicationDeletion). */
+const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
 
 export const scopeInput = {
   destination: z
@@ -82,6 +85,8 @@ export interface ApplicationFacts {
   readonly comparedAt?: number;
   /** Name of the ApplicationSet that made it. */
   readonly set?: string;
+  /** The Kustomization or HelmRelease of Flux that deploys it: `Kustomization flux-system/apps`. */
+  readonly flux?: string;
   readonly parents: readonly string[];
   /** Applications that it deploys, and that are gone: a sync makes them again. */
   readonly missingBelow: readonly string[];
@@ -244,11 +249,6 @@ function rootsFirst(chosen: readonly ApplicationFacts[]): ApplicationFacts[] {
     .map(({ one }) => one);
 }
 
-interface Named {
-  readonly object: KubeObject;
-  readonly name: string;
-}
-
 function nameOf({ metadata: { name, namespace } }: KubeObject, home: string): string {
   return namespace === home || namespace === undefined ? name : `${namespace}/${name}`;
 }
@@ -267,6 +267,7 @@ function factsOf(
   const annotations = metadata.annotations ?? {};
   const frozen = annotations[FROZEN];
   const blind = blindnessOf(object);
+  const flux = fluxParentOf(object);
   const reconciledAt = textAt(object, 'status', 'reconciledAt');
   const phase = textAt(object, 'status', 'operationState', 'phase');
   const message = textAt(object, 'status', 'operationState', 'message');
@@ -297,6 +298,7 @@ function factsOf(
     ...(frozen !== undefined && { frozen, holders: holdersOf(annotations, noteOf(frozen).by, situation) }),
     ...(annotations[UNFREEZING] !== undefined && { unfreezing: annotations[UNFREEZING] }),
     ...(set !== undefined && { set }),
+    ...(flux !== undefined && { flux }),
     parents: parentsOf({ object, name }, all),
     missingBelow: missingBelow(object, all),
     sync: textAt(object, 'status', 'sync', 'status') ?? 'Unknown',
@@ -316,52 +318,9 @@ function isInTheWay(operation: unknown): boolean {
   return isJsonObject(operation) && (!isOwn || fieldOf(operation, 'sync', 'prune') === true);
 }
 
+/** With it, the deletion of an Application deletes its objects, or runs hooks that may. */
 export function isCascading(finalizer: string): boolean {
-  return finalizer === CASCADING || finalizer.startsWith(`${CASCADING}/`);
-}
-
-/** Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. */
-function parentsOf({ object, name }: Named, all: readonly Named[]): string[] {
-  const { metadata } = object;
-  const names = new Set(all.map((one) => one.name));
-  // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
-  const label = metadata.labels?.['app.kubernetes.io/instance']?.replace('_', '/');
-  const listed = all.filter((one) => one.name === label).flatMap((one) => listAt(one.object, 'status', 'resources'));
-  const mayBeParent = listed.length === 0 || listed.some((one) => textAt(one, 'kind') === 'Application');
-  const marked = [trackedBy(object), mayBeParent ? label : undefined];
-  const listing = all.filter((other) =>
-    listAt(other.object, 'status', 'resources').some(
-      (one) =>
-        textAt(one, 'kind') === 'Application' &&
-        textAt(one, 'name') === metadata.name &&
-        (textAt(one, 'namespace') ?? metadata.namespace) === metadata.namespace,
-    ),
-  );
-  // a mark says `team-a_shop` for an Application outside the namespace of Argo CD
-  const found = [...marked.map((mark) => mark?.replace('_', '/')), ...listing.map((one) => one.name)];
-  return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
-}
-
-function missingBelow(object: KubeObject, all: readonly Named[]): string[] {
-  const there = new Set(all.map((one) => one.object.metadata.name));
-  return listAt(object, 'status', 'resources').flatMap((one) => {
-    const name = textAt(one, 'name');
-    return textAt(one, 'kind') === 'Application' && name !== undefined && !there.has(name) ? [name] : [];
-  });
-}
-
-function trackedBy({
-  metadata,
-}: {
-  readonly metadata: Pick<KubeObject['metadata'], 'annotations'>;
-}): string | undefined {
-  return metadata.annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
-}
-
-/** Which Application deployed an object, by the annotation that Argo CD writes. */
-export function argoMarkOf(object: KubeObject): string | undefined {
-  const name = trackedBy(object);
-  return name === undefined ? undefined : `Application ${name.replace('_', '/')}`;
+  return CASCADING.test(finalizer) || HOOKS.test(finalizer);
 }
 
 const COLLISION = new Set(['RepeatedResourceWarning', 'SharedResourceWarning']);

@@ -13,6 +13,7 @@ import type { ApplyInput } from './apply-input.ts';
 import { holds, likeLive } from './compare.ts';
 import { unreadyDatabases, type Unready } from './databases.ts';
 import { type EmptyClaim, emptyClaims } from './empty-claims.ts';
+import { wouldSwitchOn } from './held-objects.ts';
 import { withClaimsKept } from './kept-claims.ts';
 import { strippedOf } from './strip.ts';
 import { unmetNeeds } from './unmet-needs.ts';
@@ -32,6 +33,8 @@ export interface Wanted {
   readonly force?: true;
   /** Its manifest would let the set delete claims, which the live one keeps: that part of it is left out. */
   readonly keepsClaims?: true;
+  /** drctl has switched the live one off, and the manifest would switch it on: it stays as it is. */
+  readonly isHeld?: true;
   /** Absent: not tried, because there is nothing to change or nowhere to try it yet. */
   readonly dryRun?: { readonly object: KubeObject } | { readonly refused: string; readonly status: number };
 }
@@ -245,6 +248,7 @@ async function withLive(
   const place = namespace === undefined ? undefined : namespaces[namespace];
   const leaving = live?.metadata.deletionTimestamp !== undefined || place?.terminating === true;
   if (leaving) return { ...placed, leaving };
+  if (live && given.mode === 'apply' && wouldSwitchOn(placed.object, live)) return { ...placed, live, isHeld: true };
   const kept = live && withClaimsKept(placed.object, live);
   const one: Wanted = kept ? { ...placed, object: kept, keepsClaims: true } : placed;
   const nowhere = place !== undefined && !place.exists;

@@ -79,7 +79,11 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
 /** What was left out of the manifests, and which operator nobody has tried. */
 function mindOf({ finished, wanted, unmet }: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
   const kept = wanted.flatMap(({ key, keepsClaims }) => (keepsClaims ? [key] : []));
+  const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
+    held.length > 0
+      ? `Not applied, because drctl has switched ${held.length === 1 ? 'it' : 'them'} off: ${held.join(', ')}. After the recovery, drctl status says how to switch ${held.length === 1 ? 'it' : 'them'} on`
+      : undefined,
     // what is there with another value, and stays so, was filled in
     placeholderText(wanted.filter((one) => open.includes(one) || !one.live || holds(one.live, one.object))),
     open.length > 0 ? unmet : undefined,

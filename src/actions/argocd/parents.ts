@@ -1,0 +1,61 @@
+import { listAt, textAt } from '../../inventory/fields.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+
+/** An Application, with the name that the commands of Argo CD give it. */
+export interface Named {
+  readonly object: KubeObject;
+  readonly name: string;
+}
+
+/** Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. Who deploys its ApplicationSet counts too: if that prunes the set, the Application goes with it. */
+export function parentsOf({ object, name }: Named, all: readonly Named[]): string[] {
+  const { metadata } = object;
+  const names = new Set(all.map((one) => one.name));
+  // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
+  const label = metadata.labels?.['app.kubernetes.io/instance']?.replace('_', '/');
+  const listed = all.filter((one) => one.name === label).flatMap((one) => listAt(one.object, 'status', 'resources'));
+  const mayBeParent = listed.length === 0 || listed.some((one) => textAt(one, 'kind') === 'Application');
+  const marked = [trackedBy(object), mayBeParent ? label : undefined];
+  const sets = (metadata.ownerReferences ?? []).filter(({ kind }) => kind === 'ApplicationSet');
+  const own = [`Application ${metadata.name}`, ...sets.map((set) => `ApplicationSet ${set.name}`)];
+  const listing = all.filter((other) =>
+    listAt(other.object, 'status', 'resources').some(
+      (one) =>
+        own.includes(`${textAt(one, 'kind') ?? ''} ${textAt(one, 'name') ?? ''}`) &&
+        (textAt(one, 'namespace') ?? metadata.namespace) === metadata.namespace,
+    ),
+  );
+  // a mark says `team-a_shop` for an Application outside the namespace of Argo CD
+  const found = [...marked.map((mark) => mark?.replace('_', '/')), ...listing.map((one) => one.name)];
+  return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
+}
+
+export function missingBelow(object: KubeObject, all: readonly Named[]): string[] {
+  const there = new Set(all.map((one) => one.object.metadata.name));
+  return listAt(object, 'status', 'resources').flatMap((one) => {
+    const name = textAt(one, 'name');
+    return textAt(one, 'kind') === 'Application' && name !== undefined && !there.has(name) ? [name] : [];
+  });
+}
+
+export function trackedBy({
+  metadata,
+}: {
+  readonly metadata: Pick<KubeObject['metadata'], 'annotations'>;
+}): string | undefined {
+  return metadata.annotations?.['argocd.argoproj.io/tracking-id']?.split(':')[0];
+}
+
+/** Which Application deployed an object, by the annotation that Argo CD writes. */
+export function argoMarkOf(object: KubeObject): string | undefined {
+  const name = trackedBy(object);
+  return name === undefined ? undefined : `Application ${name.replace('_', '/')}`;
+}
+
+/** By the labels that Flux puts on what it applies. */
+export function fluxParentOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
+  const [kind, group] =
+    labels['helm.toolkit.fluxcd.io/name'] === undefined ? ['Kustomization', 'kustomize'] : ['HelmRelease', 'helm'];
+  const [namespace = '', name] = ['namespace', 'name'].map((field) => labels[`${group}.toolkit.fluxcd.io/${field}`]);
+  return name === undefined ? undefined : `${kind} ${namespace}/${name}`;
+}
