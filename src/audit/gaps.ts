@@ -46,7 +46,7 @@ export function sentencesOf(gaps: readonly Gap[]): string[] {
 }
 
 /** As a role and `kubectl auth can-i` name it: `backups.velero.io`. */
-function resourceOf({ versions: [version = ''], kind }: AuditRead): string {
+export function resourceOf({ versions: [version = ''], kind }: Pick<AuditRead, 'versions' | 'kind'>): string {
   const group = groupOf(version);
   return `${knownKind(kind, group)?.resource ?? kind}${group === '' ? '' : `.${group}`}`;
 }

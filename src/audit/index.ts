@@ -1,6 +1,7 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { dataOf } from '../consequences/data.ts';
 import { lookAround } from '../consequences/look.ts';
+import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
 import type { Audited, Weakness } from '../model/audit.ts';
 import { isDrctlError, messageOf } from '../model/errors.ts';
 import { GUARDED } from '../model/hold-mark.ts';
@@ -8,7 +9,7 @@ import type { Auditor } from '../ports/auditor.ts';
 import type { CloudReader } from '../ports/disks.ts';
 import { CANNOT_SEE, type KubeObject, type KubeReader, type ReadWorld } from '../ports/read-world.ts';
 import { accidentsIn } from './accidents.ts';
-import { type Gap, hiddenKindsOf, isExtra, sentencesOf } from './gaps.ts';
+import { type Gap, hiddenKindsOf, isExtra, resourceOf, sentencesOf } from './gaps.ts';
 import { withoutHandMarks } from './hand-marks.ts';
 import { withoutOldLabels } from './let-go.ts';
 import { narrowed } from './narrowed.ts';
@@ -78,7 +79,13 @@ export const audit: Auditor = async (world, cloud, namespaces): Promise<Audited>
   const closed = [...view.closed].filter((name) => namespaces?.includes(name) ?? true).toSorted();
   const found = {
     rules,
-    extra: [...extra, ...hiddenOwnersIn(view), ...hiddenDefinitionsIn(view), ...notAsked].toSorted(),
+    extra: [
+      ...extra,
+      ...hiddenOwnersIn(view),
+      ...hiddenDefinitionsIn(view),
+      ...hiddenControllersIn(view),
+      ...notAsked,
+    ].toSorted(),
     unseen: [
       ...(closed.length > 0
         ? [
@@ -165,6 +172,16 @@ function hiddenOwnersIn(view: ClusterView): string[] {
   return [
     `whether owners of claims and namespaces are still there, and who could delete them: you may not read ${[...new Set(names)].toSorted().join(', ')}`,
   ];
+}
+
+/** The consequence rules pass these kinds by where they may not be read. Those of `READS` are named as gaps. */
+function hiddenControllersIn(view: ClusterView): string[] {
+  const names = CONTROLLER_KINDS.filter(({ kind }) => view.isUnread(kind) && !READS.some((one) => one.kind === kind))
+    .map(resourceOf)
+    .toSorted();
+  return names.length === 0
+    ? []
+    : [`what Argo CD, Flux or Velero would delete: you may not list ${names.join(', ')} in the whole cluster`];
 }
 
 function hiddenDefinitionsIn(view: ClusterView): string[] {

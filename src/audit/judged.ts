@@ -7,8 +7,8 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import { counted } from '../model/counted.ts';
 import { formatDuration } from '../model/duration.ts';
 import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, volumeOf } from './disks.ts';
-import { isLeftOut } from './left-out.ts';
-import { type Copy, marksOf } from './named-copies.ts';
+import { isLeftOut, isOptedOut } from './left-out.ts';
+import { type Copy, databaseOf, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
 import { doubtOfStorage } from './served.ts';
 import { type DatedBackup, hasCopy, staysOnDisk } from './velero-copies.ts';
@@ -60,7 +60,7 @@ function whyBlind(claim: Thing, { hidden, backups, view }: Seen): string | undef
     'volsync.backube/ReplicationSource',
     ...(driver === undefined ? [] : ['snapshot.storage.k8s.io/VolumeSnapshotContent']),
     ...(driver === 'driver.longhorn.io' ? ['longhorn.io/Backup'] : []),
-    ...(labelOf(claim, DATABASE) === undefined ? [] : ['postgresql.cnpg.io/Backup']),
+    ...(databaseOf(claim) === undefined ? [] : ['postgresql.cnpg.io/Backup']),
   ]
     .map((kind) => hidden.get(kind))
     .find((why) => why !== undefined);
@@ -87,7 +87,6 @@ function doubtOf(
   return doubtOfDriver(driver) ?? doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);
 }
 
-const DATABASE = 'cnpg.io/cluster';
 const INSTANCE = 'cnpg.io/instanceName';
 
 function labelOf({ object }: Thing, key: string): string | undefined {
@@ -100,10 +99,10 @@ function copyOf(claim: Thing, seen: Seen): Copy | undefined {
 
 /** CloudNativePG takes snapshots of one instance, and recovers all from it. That needs each disk of that instance (cloudnative-pg#9053). */
 function copyOfInstance(claim: Thing, seen: Seen): Copy | undefined {
-  if (labelOf(claim, DATABASE) === undefined) return undefined;
+  if (databaseOf(claim) === undefined) return undefined;
   const members = disksIn(seen.view)
     .filter(({ object }) => object.metadata.namespace === claim.object.metadata.namespace)
-    .filter((one) => labelOf(one, DATABASE) === labelOf(claim, DATABASE) && labelOf(one, INSTANCE) !== undefined);
+    .filter((one) => databaseOf(one) === databaseOf(claim) && labelOf(one, INSTANCE) !== undefined);
   return [...Map.groupBy(members, (one) => labelOf(one, INSTANCE)).values()]
     .flatMap((disks) => {
       const copies = disks.flatMap((one) => ownCopyOf(one, seen) ?? []);
@@ -155,7 +154,9 @@ function willCopy({ object }: Thing, claim: Thing, view: ClusterView): boolean {
   const template = fieldOf(object, 'spec', 'template');
   if (fieldOf(object, 'spec', 'paused') === true || !isJsonObject(template)) return false;
   const next = { ...object, spec: template };
-  const hasDisks = template['snapshotVolumes'] !== false || template['defaultVolumesToFsBackup'] === true;
+  const hasDisks =
+    template['snapshotVolumes'] !== false ||
+    (template['defaultVolumesToFsBackup'] === true && !isOptedOut(claim, view));
   return (
     hasDisks && concerns(backupFactsOf(next), claim.object.metadata.namespace ?? '') && !isLeftOut(next, claim, view)
   );

@@ -27,18 +27,31 @@ export function isLeftOut(backup: KubeObject, claim: Thing, view: ClusterView): 
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Of the pods that mount the claim, by the templates of their workloads. */
-function podLabelsOf({ object: { metadata } }: Thing, view: ClusterView): Labels[] {
+/** The pods that mount the claim, by the templates of their workloads, each with its name for that volume. */
+function podsOf({ object: { metadata } }: Thing, view: ClusterView): { pod: unknown; volume: string }[] {
   return ['Deployment', 'StatefulSet', 'DaemonSet']
     .flatMap((kind) => view.ofKind('apps', kind))
     .filter(
       ({ object }) => object.metadata.namespace === metadata.namespace && fieldOf(object, 'spec', 'replicas') !== 0,
     )
     .map(({ object }) => fieldOf(object, 'spec', 'template'))
-    .filter((pod) =>
-      listAt(pod, 'spec', 'volumes').some((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === metadata.name),
-    )
-    .map((pod) => (fieldOf(pod, 'metadata', 'labels') ?? {}) as Labels);
+    .flatMap((pod) =>
+      listAt(pod, 'spec', 'volumes')
+        .filter((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === metadata.name)
+        .map((one) => ({ pod, volume: textAt(one, 'name') ?? '' })),
+    );
+}
+
+function podLabelsOf(claim: Thing, view: ClusterView): Labels[] {
+  return podsOf(claim, view).map(({ pod }) => (fieldOf(pod, 'metadata', 'labels') ?? {}) as Labels);
+}
+
+/** Whether each of its pods keeps the claim out of file backups (velero docs: file-system-backup, "Using the opt-out approach"). */
+export function isOptedOut(claim: Thing, view: ClusterView): boolean {
+  const pods = podsOf(claim, view);
+  const excludedBy = (pod: unknown): string[] =>
+    textAt(pod, 'metadata', 'annotations', 'backup.velero.io/backup-volumes-excludes')?.split(',') ?? [];
+  return pods.length > 0 && pods.every(({ pod, volume }) => excludedBy(pod).includes(volume));
 }
 
 /** The same of a workload, which nothing takes along. */

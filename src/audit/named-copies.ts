@@ -172,13 +172,20 @@ function copiesOf(
 
 /** The claim itself, its disk as its driver calls it, and the database that it belongs to. */
 export function marksOf(claim: Thing, view: ClusterView): string[] {
-  const { namespace, labels = {}, ownerReferences = [] } = claim.object.metadata;
-  const owner = ownerReferences.find(({ apiVersion }) => apiVersion.startsWith(`${POSTGRES}/`))?.name;
   return [
     `claim ${keyOfClaim(claim)}`,
     `disk ${textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'volumeHandle') ?? ''}`,
-    `database ${namespace}/${labels['cnpg.io/cluster'] ?? owner}`,
+    `database ${claim.object.metadata.namespace}/${databaseOf(claim)}`,
   ];
+}
+
+/** The cluster of CloudNativePG whose instance uses this claim. People put its label on other claims too, for example on one for dumps. */
+export function databaseOf({ object: { metadata } }: Thing): string | undefined {
+  const { name, labels = {}, ownerReferences = [] } = metadata;
+  const owner = ownerReferences.find(({ apiVersion }) => apiVersion.startsWith(`${POSTGRES}/`))?.name;
+  const database = labels['cnpg.io/cluster'] ?? owner;
+  const isNumbered = name.startsWith(`${database}-`) && /^\d/.test(name.slice(`${database}-`.length));
+  return isNumbered || owner !== undefined || labels['cnpg.io/pvcRole'] !== undefined ? database : undefined;
 }
 
 /** Its bucket is served from its own namespace, or claimed there. */

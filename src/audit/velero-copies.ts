@@ -190,11 +190,12 @@ export function hasCopy(backup: DatedBackup, claim: Thing, view: ClusterView): b
     backup.trouble !== undefined ||
     backup.isForeign ||
     backup.homes?.includes(namespace) ||
-    !includes(backup, claim, view)
+    !wasThere(backup, claim, view)
   )
     return false;
+  // the backup has come to this claim, whatever drctl makes of its selector
   if (backup.named.has(keyOfClaim(claim))) return true;
-  if (backup.broken.has(keyOfClaim(claim))) return false;
+  if (backup.broken.has(keyOfClaim(claim)) || isLeftOut(backup.object, claim, view)) return false;
   return canBeCopied(claim, view) && isWhole(backup) && !staysOnDisk(backup, claim, view);
 }
 
@@ -213,6 +214,13 @@ function includes(
   claim: Thing,
   view: ClusterView,
 ): boolean {
-  const isThere = concerns(backup, claim.object.metadata.namespace ?? '') && madeAt(claim, view) <= backup.at;
-  return isThere && !isLeftOut(backup.object, claim, view);
+  return wasThere(backup, claim, view) && !isLeftOut(backup.object, claim, view);
+}
+
+function wasThere(
+  backup: Pick<DatedBackup, 'at' | 'namespaces' | 'excluded'>,
+  claim: Thing,
+  view: ClusterView,
+): boolean {
+  return concerns(backup, claim.object.metadata.namespace ?? '') && madeAt(claim, view) <= backup.at;
 }

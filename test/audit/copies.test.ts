@@ -209,7 +209,7 @@ describe('copies that others make', () => {
       spec: { deletionPolicy, source: { volumeHandle: 'pv-shop-a' } },
       status: { readyToUse, creationTime: Date.parse(TODAY) * 1e6 },
     });
-  const database = { labels: { 'cnpg.io/cluster': 'ledger' } };
+  const database = { labels: { 'cnpg.io/cluster': 'ledger', 'cnpg.io/pvcRole': 'PG_DATA' } };
   const base = (method: string, cluster = 'ledger', endpointURL = 'https://s3.example.com') =>
     make('postgresql.cnpg.io/v1 Backup shop/nightly', {
       spec: { method, cluster: { name: cluster } },

@@ -1,3 +1,4 @@
+import { isCustom } from '../../inventory/custom-kinds.ts';
 import { z } from 'zod';
 import { applicationOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
@@ -26,6 +27,8 @@ interface Seen {
   readonly policy?: readonly (KubeObject | undefined)[];
   readonly marked: readonly KubeObject[];
   /** Applications that an ApplicationSet writes: it would try again and again to drop the label. */
+  /** `Cluster db`: resources of operators that own claims or sets. */
+  readonly operated: readonly string[];
   readonly written: readonly KubeObject[];
   /** Applications for a namespace of this name, of which nothing tells that it is on this cluster. */
   readonly unplaced: readonly KubeObject[];
@@ -74,6 +77,7 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
     return {
       marked: [...(home ? [home] : []), ...claims, ...free, ...own, ...(await homesOf(applications, namespace, kube))],
       written,
+      operated: operatorsOf([...claims, ...sets]),
       unplaced: named.filter((one) => !applications.includes(one)),
       now: targetTime(world),
       ...(policy && { policy }),
@@ -82,6 +86,18 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
   },
   plan,
 });
+
+function operatorsOf(objects: readonly KubeObject[]): string[] {
+  const owners = objects.flatMap(({ metadata }) => metadata.ownerReferences ?? []);
+  const names = owners
+    .filter(({ apiVersion, kind }) => isCustom(apiVersion, kind))
+    .map(({ kind, name }) => `${kind} ${name}`);
+  return [...new Set(names)].toSorted();
+}
+
+function notKept([first = '', ...more]: readonly string[]): string {
+  return `Not guarded: ${first}${more.length > 0 ? ` and ${more.length} more` : ''}. Who deletes that stops what its operator runs. The guarded claims stay`;
+}
 
 const IN_CLUSTER = ['https://kubernetes.default.svc', 'in-cluster'];
 
@@ -141,7 +157,7 @@ const LEARNT_MS = 5_000;
 
 function plan(
   { namespace }: Input,
-  { policy, marked, written, unplaced, only, now }: Seen,
+  { policy, marked, written, operated, unplaced, only, now }: Seen,
   situation: Situation,
 ): Planned {
   if (!policy)
@@ -203,6 +219,7 @@ function plan(
     mind: [
       ...(written.length > 0 ? [notGuarded(written)] : []),
       ...(unplaced.length > 0 ? [notPlaced(unplaced)] : []),
+      ...(operated.length > 0 ? [notKept(operated)] : []),
       IN_GIT,
       REMOVAL,
     ].join('. '),

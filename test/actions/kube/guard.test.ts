@@ -101,3 +101,12 @@ it('knows an Application that calls this cluster by a name from its mark, and na
     mind: expect.stringMatching(/^Not guarded: 1 Application .*\(us\)/),
   });
 });
+
+it('says that the resource of an operator stays open to deletion', async () => {
+  const labels = { 'drctl/guarded': 'true' };
+  const claim = make('v1 PersistentVolumeClaim shop/bus-0', { labels, owners: [kafka] });
+  const objects = [make('v1 Namespace shop', { labels }), ...POLICY, claim];
+  expect(await planIn(kubeGuard, input, { objects })).toMatchObject({
+    mind: expect.stringContaining('Not guarded: Kafka bus.'),
+  });
+});
