@@ -1,4 +1,5 @@
 import { LAST_APPLIED } from '../inventory/deployed.ts';
+import type { KubeObject } from '../ports/read-world.ts';
 
 interface Applied {
   /** `Application argocd/shop`. */
@@ -19,4 +20,21 @@ export function appliedAgain(objects: readonly Applied[]): string | undefined {
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
   return `${first.name}${more} came from "kubectl apply": if a pipeline does that again, what drctl has stopped there goes on. Stop that pipeline until the recovery is over`;
+}
+
+/** `ArgoCD argocd`: the resource of the operator that writes this object. */
+export function operatorOver({ metadata }: KubeObject): string | undefined {
+  const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
+  return owner && `${owner.kind} ${owner.name}`;
+}
+
+/** An operator writes its objects anew at each look, and so switches them on again. */
+export function operatedAgain(
+  objects: readonly { readonly kind: string; readonly name: string; readonly operator?: string | undefined }[],
+): string | undefined {
+  const first = objects.find(({ operator }) => operator !== undefined);
+  return (
+    first &&
+    `${first.kind} ${first.name} belongs to ${first.operator ?? ''}, whose operator can switch it on again. Stop that operator until the recovery is over`
+  );
 }

@@ -29,6 +29,7 @@ export async function connectionFindings(running: Running, said: FromManifests, 
     ...missing.map(missingNeed),
     ...(services.length > 0 ? await servicesWithoutPods(services, running, kube) : []),
     ...unusedClaims(running, said),
+    ...unmountedClaims(running),
     ...unread.map(unreadNeed),
   ];
 }
@@ -80,8 +81,26 @@ function unusedClaims({ namespace, workloads, pods, claims }: Running, said: Fro
     (claim) => !mounted.has(claim) && !said.claimNames.has(claim) && !workloads.some((one) => hasClaim(one, claim)),
   );
   return ours.flatMap((one) => {
-    const claim = one.ready > 0 ? unused.find((name) => isNamedAfter(name, one)) : undefined;
-    if (claim === undefined || pods.some((pod) => isMadeBy(pod, one) && pod.claims.length > 0)) return [];
+    const own = unused.length > 0 && one.ready > 0 ? pods.filter((pod) => isMadeBy(pod, one)) : undefined;
+    if (!own || own.some((pod) => pod.claims.length > 0)) return [];
+    const hasScratch = own.some((pod) => pod.hasScratch);
+    const claim = unused.find((name) => isNamedAfter(name, one)) ?? (hasScratch ? unused[0] : undefined);
+    if (claim === undefined) return [];
     return [doubt(`${one.label} mounts no claim, and no pod mounts ${claim}. It may run without its data`)];
   });
+}
+
+/** A pod is given each claim that it names, also where no container gets a path to it. */
+function unmountedClaims({ namespace, pods, claims }: Running): Finding[] {
+  const mounted = new Set(pods.flatMap((pod) => pod.claims.filter((claim) => !pod.unmounted.includes(claim))));
+  const there = new Set(claims);
+  const [first, ...more] = pods.flatMap((pod) =>
+    pod.unmounted
+      .filter((claim) => pod.isReady && there.has(claim) && !mounted.has(claim))
+      .map((claim) => ({ pod, claim })),
+  );
+  if (!first) return [];
+  const others = more.length > 0 ? ` The same holds for ${more.length} more.` : '';
+  const text = `Pod ${namespace}/${first.pod.name} has claim ${first.claim}, and no container mounts it.${others} It may run without its data`;
+  return [{ state: 'unseen', text, look: `kubectl describe pod -n ${namespace} ${first.pod.name}` }];
 }

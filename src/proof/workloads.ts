@@ -60,6 +60,10 @@ export interface Pod {
   readonly labels: unknown;
   /** Names of those that it mounts. */
   readonly claims: readonly string[];
+  /** Those among them that no container mounts. */
+  readonly unmounted: readonly string[];
+  /** Some container writes to an emptyDir. */
+  readonly hasScratch: boolean;
   /** It has done its work, as the pod of a Job. */
   readonly hasEnded: boolean;
   /** Who made it: `ReplicaSet web-5d9f`; absent where a person did. */
@@ -138,9 +142,21 @@ export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
     isReady: textAt(ready, 'status') === 'True',
     labels: pod.metadata.labels,
     claims: claimsIn(listAt(pod, 'spec', 'volumes')),
+    ...mountsOf(pod),
     hasEnded: phase === 'Succeeded' || (phase === 'Failed' && !isMeant),
     because: reasonOf(pod, conditions),
     ...(owner && { owner: `${owner.kind} ${owner.name}` }),
+  };
+}
+
+function mountsOf(pod: KubeObject): Pick<Pod, 'unmounted' | 'hasScratch'> {
+  const containers = ['containers', 'initContainers'].flatMap((field) => listAt(pod, 'spec', field));
+  const used = containers.flatMap((one) => [...listAt(one, 'volumeMounts'), ...listAt(one, 'volumeDevices')]);
+  const names = new Set(used.map((one) => textAt(one, 'name')));
+  const byUse = Map.groupBy(listAt(pod, 'spec', 'volumes'), (one) => names.has(textAt(one, 'name')));
+  return {
+    unmounted: containers.length === 0 ? [] : claimsIn(byUse.get(false) ?? []),
+    hasScratch: (byUse.get(true) ?? []).some((one) => fieldOf(one, 'emptyDir') !== undefined),
   };
 }
 
@@ -194,7 +210,13 @@ export function workloadFindings(
   const wanted = workloads.reduce((sum, one) => sum + one.wanted, others.length);
   const ready = workloads.reduce((sum, one) => sum + Math.min(one.ready, one.wanted), others.length - idle.length);
   const summary: Finding = { state: 'ok', text: `${ready} of ${wanted} pods of ${namespace} are ready` };
-  const asleep = workloads.filter((one) => one.wanted === 0 && claims.some((claim) => hasClaim(one, claim)));
+  const unused = new Set(claims);
+  for (const pod of pods) for (const claim of pod.claims) unused.delete(claim);
+  const asleep = workloads.filter(
+    (one) =>
+      one.wanted === 0 &&
+      (claims.some((claim) => hasClaim(one, claim)) || one.mounts.some((claim) => unused.has(claim))),
+  );
   const unsure = asleep
     .filter(({ label }) => !found.some(({ text }) => text.startsWith(`${label} `)))
     .map(asleepFinding);
@@ -278,6 +300,10 @@ function findingOf(
   if (wanted === 0 && kind !== 'DaemonSet' && meant && meant.replicas === undefined) {
     const text = `${label} runs no pod, and its manifest names no number of replicas. Has somebody stopped it?`;
     return { state: 'unseen', text, look: `kubectl scale -n ${namespace} ${kind.toLowerCase()}/${name} --replicas=1` };
+  }
+  if (wanted === 0 && kind === 'DaemonSet' && meant) {
+    const text = `${label} runs no pod: no node fits it. Is that right?`;
+    return { state: 'unseen', text, mayCome: true, look: `kubectl describe daemonset -n ${namespace} ${name}` };
   }
   if (ready >= wanted) return undefined;
   const pod = pods.find((one) => !one.isReady && one.name.startsWith(`${name}-`));

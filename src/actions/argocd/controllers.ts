@@ -1,6 +1,7 @@
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
+import { operatorOver } from '../applied-again.ts';
 import { type Holders, holdersOf } from '../holding.ts';
 import { FROZEN, noteOf } from './note.ts';
 
@@ -13,6 +14,7 @@ export interface ControllerFacts {
   /** How many there still are. */
   readonly running: number;
   readonly annotations: Readonly<Record<string, string>>;
+  readonly operator?: string | undefined;
   readonly frozen?: string;
   /** There where it is stopped. */
   readonly holders?: Holders;
@@ -70,6 +72,7 @@ function isCalled(object: KubeObject, end: string): boolean {
 function factsOf(object: KubeObject, situation: Situation): ControllerFacts {
   const { name, namespace = '', uid = '', annotations = {} } = object.metadata;
   const frozen = annotations[FROZEN];
+  const operator = operatorOver(object);
   return {
     name,
     namespace,
@@ -78,6 +81,7 @@ function factsOf(object: KubeObject, situation: Situation): ControllerFacts {
     replicas: numberAt(object, 'spec', 'replicas') ?? 1,
     running: numberAt(object, 'status', 'replicas') ?? 0,
     annotations,
+    ...(operator !== undefined && { operator }),
     ...(frozen !== undefined && { frozen, holders: holdersOf(annotations, noteOf(frozen).by, situation) }),
   };
 }

@@ -6,7 +6,7 @@ import type { Change, Item } from '../../model/change.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { deployersElsewhere, markReads, notHere, otherMarkOf, strangersLeft } from '../elsewhere.ts';
-import { appliedAgain } from '../applied-again.ts';
+import { appliedAgain, operatedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
@@ -175,6 +175,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
       ...syncsMeanwhile(applications),
       ...mindOf(
         strangersLeft(elsewhere).mind,
+        operatedAgain(survey.sets?.frozen === undefined ? [] : [survey.sets]),
         fluxLeft(survey, situation),
         setsLeft(survey),
         parentsLeft(survey),
@@ -189,6 +190,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
     items: wanted,
     because: `${wanted.length} of Argo CD's objects can still change the cluster${later}`,
     wrong,
+    ...mindOf(operatedAgain(sets && survey.sets ? [survey.sets] : [])),
     evidence,
   };
 }

@@ -222,7 +222,7 @@ function targetOf(object: KubeObject): Destination {
   return { ...(server && { server }), ...(name && { name }) };
 }
 
-function withParents(chosen: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): ApplicationFacts[] {
+export function withParents(chosen: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): ApplicationFacts[] {
   const found = new Map(chosen.map((one) => [one.name, one]));
   const above = (one: ApplicationFacts): void => {
     for (const name of one.parents) {

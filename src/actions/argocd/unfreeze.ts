@@ -9,7 +9,9 @@ import { onEitherCluster } from '../scopes.ts';
 import { leftStopped, letGo, stoppedFor } from '../holding.ts';
 import { applicationRef, controllerRef, giveAutomationBack, isFresh, lookAgain, startSets } from './changes.ts';
 import type { ControllerFacts } from './controllers.ts';
+import { mindOf } from '../minds.ts';
 import { FROZEN, noteOf } from './note.ts';
+import { withoutStillNeeded } from './still-needed.ts';
 import {
   type ApplicationFacts,
   type ArgoSurvey,
@@ -40,6 +42,8 @@ type Input = z.infer<typeof input>;
 interface Seen {
   /** Absent: Argo CD is not installed. */
   readonly survey?: ArgoSurvey;
+  /** What stays off for others. */
+  readonly mind?: string | undefined;
   readonly unfinished: Unfinished;
   /** Claims of any namespace: for one that makes other Applications again, nobody knows where those deploy to. */
   readonly anywhere: readonly string[];
@@ -92,7 +96,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const now = targetTime(world);
   if (!(await isInstalled(world, situation)))
     return { unfinished: {}, anywhere: [], blank: [], now, ...(only && { only }) };
-  const survey = await surveyArgo(world.kube(situation.endpoint), given, situation);
+  const { survey, mind } = withoutStillNeeded(
+    await surveyArgo(world.kube(situation.endpoint), given, situation),
+    given.applications,
+  );
   // a namespace of the same name on another cluster says nothing
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
   const namespaces = [...new Set(back.flatMap((one) => placesOf(one, back)))].toSorted();
@@ -106,7 +113,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
       world,
     ),
   ]);
-  return { survey, unfinished, anywhere, blank, now, ...(only && { only }) };
+  return { survey, mind, unfinished, anywhere, blank, now, ...(only && { only }) };
 }
 
 /**
@@ -139,7 +146,12 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey, unfinished, anywhere, only } = seen;
   if (!survey) return { effect: 'satisfied', because: 'Argo CD is not installed on this cluster' };
   const { applications, sets } = survey;
-  if (applications.length === 0 && only === undefined && !(given.all && survey.controllerRuns))
+  if (
+    applications.length === 0 &&
+    only === undefined &&
+    seen.mind === undefined &&
+    !(given.all && survey.controllerRuns)
+  )
     return {
       effect: 'blocked',
       because: `none of the ${survey.all.length} Applications is meant`,
@@ -167,7 +179,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'satisfied',
       because: `nothing more to switch on for ${applications.length} Applications${leftStopped(applications.map(({ holders }) => holders))}`,
-      ...byHandOnly(applications),
+      ...mindOf(seen.mind, byHandOnly(applications).mind),
     };
   if (wanted.every(({ key }) => stuck.has(key))) return { ...blockedBy([...new Set(stuck.values())]), evidence };
   const marks = applications.filter(isOursAlone).map(({ annotations }) => annotations);
@@ -175,6 +187,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: wanted,
     because: `still off: ${counted(wanted.length, 'object')} of Argo CD${stoppedFor(marks, situation)}`,
+    ...mindOf(seen.mind),
     evidence,
   };
 }

@@ -1,3 +1,4 @@
+import { operatedAgain } from '../applied-again.ts';
 import { z } from 'zod';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
@@ -72,14 +73,16 @@ function plan(given: Input, { locations, only }: Seen, situation: Situation): Pl
         )
       : chosen.flatMap((one) => releaseItems(heldOf(one), situation));
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
+  const operated = operatedAgain(chosen.map((one) => ({ ...one, kind: 'BackupStorageLocation' })));
   if (wanted.length > 0) {
-    const found = given.state === 'as-before' ? { because: releaseWords(chosen.map(heldOf), situation) } : {};
+    const found =
+      given.state === 'as-before' ? { because: releaseWords(chosen.map(heldOf), situation) } : mindOf(operated);
     return { effect: 'changes', items: wanted, ...found };
   }
   const because =
     given.state === 'read-only' ? 'are read-only' : `are as drctl found them${leftHeld(chosen.map(heldOf), situation)}`;
   const held = chosen.map(heldOf);
-  const left = given.state === 'read-only' ? mindOf(heldAgain(held)) : stillOff(held, situation);
+  const left = given.state === 'read-only' ? mindOf(operated, heldAgain(held)) : stillOff(held, situation);
   return { effect: 'satisfied', because: `${chosen.length} storage locations ${because}`, ...left };
 }
 

@@ -1,3 +1,4 @@
+import { operatorOver } from '../applied-again.ts';
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { matchesGlob } from '../../model/glob.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
@@ -59,6 +60,8 @@ export interface LocationFacts {
   readonly available: boolean;
   /** `spec.default`: where a backup goes that names no location. */
   readonly isDefault: boolean;
+  /** As `operatorOver` gives it. */
+  readonly operator?: string | undefined;
   readonly held?: string;
   readonly annotations: Readonly<Record<string, string>>;
 }
@@ -146,6 +149,7 @@ export async function locationsIn(kube: KubeReader, namespace: string): Promise<
       readOnly: textAt(object, 'spec', 'accessMode') === 'ReadOnly',
       available: textAt(object, 'status', 'phase') === 'Available',
       isDefault: fieldOf(object, 'spec', 'default') === true,
+      operator: operatorOver(object),
       ...(held !== undefined && { held }),
     };
   });

@@ -47,3 +47,38 @@ it.each([
   const objects = [marked(controller('db', 'StatefulSet'), { labels: { [label]: 'prod-shop' } })];
   expect(await planIn(argocdFreeze, ALL, { objects, unserved: ['Application'] })).toMatchObject({ effect });
 });
+
+it.each([
+  ['a parent', { parent: 'root' }, 'Application root'],
+  ['an ApplicationSet', { set: 'apps' }, SETS],
+])(
+  'an unfreeze of one namespace leaves off what also makes a frozen Application of another one: %s',
+  async (_, above, name) => {
+    const root = 'parent' in above ? [app('root', { namespace: 'argocd' })] : [];
+    const hub = new Hub(
+      controller(SETS, 'Deployment'),
+      ...root,
+      app('shop', above),
+      app('blog', { ...above, namespace: 'blog' }),
+    );
+    const here = of('east', {}, true);
+    await hub.carryOut('freeze', ALL, here);
+    expect(noteOf(await hub.carryOut('unfreeze', { destination: { namespace: 'blog' } }, here))).toContain(
+      `Still off: ${name}`,
+    );
+    expect(hub.acting).toEqual(['blog']);
+    expect(hub.find(SETS)['spec']).toEqual({ replicas: 'set' in above ? 0 : 1 });
+    await hub.carryOut('unfreeze', { destination: { namespace: 'shop' } }, here);
+    expect(hub.acting).toHaveLength(2 + root.length);
+    expect(hub.find(SETS)['spec']).toEqual({ replicas: 1 });
+  },
+);
+
+it('names the resource of an operator that owns the ApplicationSet controller', async () => {
+  const ownerReferences = [
+    { apiVersion: 'argoproj.io/v1beta1', kind: 'ArgoCD', name: 'main', uid: 'u', controller: true },
+  ];
+  const hub = new Hub(marked(controller(SETS, 'Deployment'), { ownerReferences }), app('shop', { set: 'apps' }));
+  expect(noteOf(await hub.plan('freeze', ALL, of('east', {}, true)))).toContain('belongs to ArgoCD main');
+  expect(noteOf(await hub.carryOut('freeze', ALL, of('east', {}, true)))).toContain('belongs to ArgoCD main');
+});

@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import type { JsonObject } from '../../src/model/json.ts';
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import { claim, look, readyPod, volume, WELL, workload, wrongIn } from './shop.ts';
+
+const data = { name: 'data', persistentVolumeClaim: { claimName: 'data-db-0' } };
+const scratch = { name: 'scratch', emptyDir: {} };
+const podWith = (volumes: JsonObject[], container: JsonObject): KubeObject => ({
+  ...readyPod('db-0'),
+  spec: { volumes, containers: [container] },
+});
+
+async function wrongWith(meant: readonly KubeObject[], ...more: KubeObject[]): Promise<string[]> {
+  const files = meant.map((one, at) => ({ path: `/m/${at}.yaml`, text: JSON.stringify(one) }));
+  return wrongIn(await look({ ...WELL, objects: [claim, volume, ...meant, ...more], files }, ['/m']));
+}
+
+it.each([
+  [{ volumeMounts: [{ name: 'data' }] }, []],
+  [{ volumeDevices: [{ name: 'data' }] }, []],
+  [{ volumeMounts: [{ name: 'scratch' }] }, [expect.stringContaining('no container mounts it')]],
+  [{}, [expect.stringContaining('no container mounts it')]],
+])('a pod that has its claim, with the container %j', async (container, wrong) => {
+  expect(await wrongWith([workload('StatefulSet', 1)], podWith([data, scratch], container))).toEqual(wrong);
+});
+
+const named = (one: KubeObject, name: string): KubeObject => ({ ...one, metadata: { ...one.metadata, name } });
+const web = named(workload('StatefulSet', 1), 'web');
+const mounting = (name: string, claimName: string): KubeObject => ({
+  ...named(workload('Deployment', 0), name),
+  spec: { replicas: 0, template: { spec: { volumes: [{ persistentVolumeClaim: { claimName } }] } } },
+});
+
+it('doubts an unused claim beside a workload that has only an emptyDir', async () => {
+  const pod = (volumes: JsonObject[]) => named(podWith(volumes, { volumeMounts: [{ name: 'scratch' }] }), 'web-0');
+  const meant = [web, mounting('other', 'elsewhere')];
+  expect(await wrongWith(meant, pod([scratch]))).toEqual([expect.stringContaining('no pod mounts data-db-0')]);
+  expect(await wrongWith(meant, pod([]))).toEqual([]);
+});
+
+it('doubts a Deployment without replicas whose claim nobody uses, and a DaemonSet that fits no node', async () => {
+  const meant = [web, mounting('pg', 'data-db-0'), named(workload('DaemonSet', 0), 'gateway')];
+  expect(await wrongWith(meant, named(podWith([], {}), 'web-0'))).toEqual([
+    expect.stringContaining('DaemonSet shop/gateway runs no pod'),
+    expect.stringContaining('Deployment shop/pg has claims with data, and 0 replicas'),
+  ]);
+});
