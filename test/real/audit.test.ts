@@ -328,6 +328,7 @@ test('with the rights of a viewer, and an API that does not answer, it says the 
   expect(unseen.map(headOf)).toEqual(['whether a backup has what would be lost']);
   expect(extra.map(headOf)).toEqual([
     'what Argo CD would delete, and make again',
+    'what Argo CD, Flux or Velero would delete',
     'whether Kubernetes refuses a deletion (drctl run guard)',
     'whether a webhook would keep pods from starting',
     'whether backups are still made',

@@ -167,7 +167,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   return {
     effect: 'changes',
     items,
-    because: `${counted(items.length, 'disk')} of ${given.namespace} ${items.length === 1 ? 'has' : 'have'} no PersistentVolume${unclearText(found, seen.survey, situation)}`,
+    because: `${counted(items.length, 'disk')} of ${given.namespace} ${items.length === 1 ? 'has' : 'have'} no PersistentVolume`,
     wrong: lostText(found, seen.survey),
     ...mindOf(
       rehearsedText(
@@ -175,24 +175,25 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
         situation,
       ),
       unseenText(found),
+      unclearText(found, seen.survey, situation),
     ),
     evidence,
   };
 }
 
-/** The question is about writing to them. */
-function unclearText(found: readonly Found[], { cloud }: Survey, situation: Situation): string {
+/** The question is about writing to them. It shows this as a note, which a small screen never leaves out. */
+function unclearText(found: readonly Found[], { cloud }: Survey, situation: Situation): string | undefined {
   const unclear = found.flatMap(({ bare: { disk, dump } }) =>
     disk && cloud?.unclear?.includes(disk.id) && (disk.clusters.length > 0 || (!dump && !isOwnCopy(disk, situation)))
       ? [disk]
       : [],
   );
   const [first] = unclear.toSorted((a, b) => b.clusters.length - a.clusters.length);
-  if (!first) return '';
+  if (!first) return undefined;
   const more = unclear.length === 1 ? '' : ` and ${unclear.length - 1} more`;
   if (first.clusters.length > 0)
-    return `. By its tags ${first.id} is of cluster ${first.clusters.join(' and ')}: if that one lives, its data is written over`;
-  return `. No tag says which cluster ${first.id}${more} ${unclear.length === 1 ? 'is' : 'are'} of: if another cluster of this account uses ${unclear.length === 1 ? 'it' : 'one of them'}, say no: its data would be written over. Ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${first.id}`;
+    return `By its tags ${first.id} is of cluster ${first.clusters.join(' and ')}: if that one lives, its data is written over`;
+  return `No tag says which cluster ${first.id}${more} ${unclear.length === 1 ? 'is' : 'are'} of: if another cluster of this account uses ${unclear.length === 1 ? 'it' : 'one of them'}, say no: its data would be written over. Ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${first.id}`;
 }
 
 function lostText(found: readonly Found[], { cloud }: Survey): string {

@@ -234,3 +234,8 @@ describe('pv/rebuild: what nobody says is asked', () => {
     expect(blockedBecause(await withLive('Pending'))).toContain('has a filesystem');
   });
 });
+
+it('warns in a note, which no screen leaves out, that a disk may be of another cluster', async () => {
+  const situation = { cluster: { uid: 'u', servers: [], hasArgocd: false } };
+  expect(await planFor({ situation })).toMatchObject({ mind: expect.stringContaining('would be written over') });
+});
