@@ -225,7 +225,7 @@ function reasons(collision: Collision): string[] {
       : []),
     ...(alsoAs.length > 0 ? [`These manifests also define ${listed(alsoAs)}`] : []),
     ...(collision.clusters.length > 0
-      ? [`this is so in ${listed(collision.clusters.map((one) => one || 'the own cluster'))}`]
+      ? [`this is so in ${listed(collision.clusters.map((one) => one || 'the local cluster'))}`]
       : []),
     ...strayedIn(collision),
     ...(environments.length > 0

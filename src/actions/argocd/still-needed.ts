@@ -34,6 +34,6 @@ export function withoutStillNeeded(survey: ArgoSurvey, named: readonly string[] 
       applications: applications.filter(({ name }) => !needed.has(name)),
       ...(sets && !needsSets && { sets }),
     },
-    mind: `Still off: ${left.join(', ')}. That would also switch on Application ${others[0]?.name ?? ''}${more}, which this step does not mean`,
+    mind: `Still off: ${left.join(', ')}. This keeps sync off for Application ${others[0]?.name ?? ''}${more}`,
   };
 }

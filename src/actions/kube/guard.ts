@@ -96,7 +96,7 @@ function operatorsOf(objects: readonly KubeObject[]): string[] {
 }
 
 function notKept([first = '', ...more]: readonly string[]): string {
-  return `Not guarded: ${first}${more.length > 0 ? ` and ${more.length} more` : ''}. Who deletes that stops what its operator runs. The guarded claims stay`;
+  return `Not guarded: ${first}${more.length > 0 ? ` and ${more.length} more` : ''}. If somebody deletes it, its pods stop. The guarded claims stay`;
 }
 
 const IN_CLUSTER = ['https://kubernetes.default.svc', 'in-cluster'];
