@@ -133,6 +133,8 @@ export interface ActionSignature {
   recovers?(input: Json): string;
   /** The volumes that the runbook itself has chosen, by `namespace/claim`: the last look holds the claims to them. */
   chooses?(input: Json): Readonly<Record<string, string>>;
+  /** It restores from the backup that `--backup` names. A runbook without such a step refuses that flag. */
+  readonly readsBackup?: true;
   /** Paths in `with` whose files a run pins by digest. */
   manifests?(input: Json): readonly string[];
 }
@@ -159,6 +161,7 @@ export interface ActionSpec<World, Input, Seen> {
   touches(input: Input): readonly Scope[];
   recovers?(input: Input): string;
   chooses?(input: Input): Readonly<Record<string, string>>;
+  readsBackup?: true;
   manifests?(input: Input): readonly string[];
   observe(input: Input, world: World, situation: Situation, only?: readonly string[]): Promise<Seen>;
   plan(input: Input, seen: Seen, situation: Situation): Planned;
@@ -181,6 +184,7 @@ export function defineAction<World, Input, Seen>(spec: ActionSpec<World, Input, 
     touches: (input) => spec.touches(parse(input)),
     ...(spec.recovers && { recovers: (input: Json) => spec.recovers?.(parse(input)) ?? '' }),
     ...(spec.chooses && { chooses: (input: Json) => spec.chooses?.(parse(input)) ?? {} }),
+    ...(spec.readsBackup && { readsBackup: true }),
     ...(spec.manifests && { manifests: (input: Json) => spec.manifests?.(parse(input)) ?? [] }),
     observe: (input, world, situation, only) => spec.observe(parse(input), world, situation, only),
     plan: (input, seen, situation) => spec.plan(parse(input), seen as Seen, situation),

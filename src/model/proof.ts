@@ -7,7 +7,7 @@ export interface Finding {
   readonly mayCome?: true;
   /** Data that is not on the disks which drctl has made. The step that made them mostly says so too. */
   readonly lost?: string;
-  /** A person has chosen other data than a claim had, or somebody else has restored older data. No step reports that. */
+  /** A person has chosen other data than a claim had, or somebody else, or an earlier run, has restored older data. */
   readonly exchanged?: string;
   /** A command that shows the cause. */
   readonly look?: string;

@@ -13,7 +13,7 @@ import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
 import type { GivenImpact } from './impact.ts';
 import { findRun } from './runs.ts';
-import { driveRequestOf, openSession, type Overrides } from './session.ts';
+import { backupReaders, driveRequestOf, openSession, type Overrides } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import type { Runbook } from '../model/runbook.ts';
 import { shortRun } from '../model/short-run.ts';
@@ -41,7 +41,7 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   const target = targetOfRun(opened, tools);
   const pinned = parseText(opened.runbook.file, await store.blobs.get(opened.runbook.blob), tools);
   const now = runbookNow(opened, pinned, tools);
-  if (command.backup !== undefined) assertRestores(id, now.runbook, state);
+  if (command.backup !== undefined) assertRestores(id, now.runbook, state, tools);
   const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
   const session = await openSession(
     {
@@ -128,13 +128,13 @@ function assertNewImpact(run: string, opened: RunOpened, { impactAt }: GivenImpa
 }
 
 /** A step that was left out stays out, so nothing would take the backup. */
-function assertRestores(run: string, { name, phases }: Runbook, { steps, opened }: RunState): void {
-  const restores = phases.flatMap((phase) => phase.steps).filter(({ uses }) => uses === 'velero/restore');
-  if (restores.length === 0 || restores.some(({ id }) => steps[id]?.end !== 'skipped')) return;
+function assertRestores(run: string, runbook: Runbook, { steps, opened }: RunState, tools: Toolbox): void {
+  const restores = backupReaders(runbook, tools);
+  if (restores.length === 0 || restores.some((id) => steps[id]?.end !== 'skipped')) return;
   throw new DrctlError('BadChoice', 'user', '--backup comes too late: this run has left its restore out', {
     nextSteps: [
       `end this run: drctl abort ${shortRun(run)} --because REASON`,
-      `then begin anew, with the same parameters: drctl run ${name} --target ${opened?.target.name ?? ''} --backup NAME`,
+      `then begin anew, with the same parameters: drctl run ${runbook.name} --target ${opened?.target.name ?? ''} --backup NAME`,
     ],
   });
 }

@@ -41,7 +41,7 @@ export interface SessionRequest extends GivenImpact, ToldOfDisks {
 
 /** Opens the world and reads every manifest once: what was read is what is planned, shown, pinned and applied. */
 export async function openSession(request: SessionRequest, tools: Toolbox): Promise<Session> {
-  assertBackupIsUsed(request);
+  assertBackupIsUsed(request, tools);
   assertChoicesAreRead(request, tools);
   const pinned = new Map<string, string>(Object.entries(request.pinned ?? {}));
   const opened = await tools.openWorld(request.target, {
@@ -71,10 +71,16 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
   return { ...session, manifests: Object.fromEntries(pinned), ...impact };
 }
 
+/** The ids of the steps that follow `--backup`. */
+export function backupReaders({ phases }: Runbook, { actions }: Pick<Toolbox, 'actions'>): string[] {
+  return phases.flatMap(({ steps }) =>
+    steps.flatMap(({ id, uses }) => (actionOf(actions, uses).readsBackup ? id : [])),
+  );
+}
+
 /** A flag that nothing reads must not seem to have been followed. */
-function assertBackupIsUsed({ backup, runbook }: SessionRequest): void {
-  const restores = runbook.phases.some(({ steps }) => steps.some(({ uses }) => uses === 'velero/restore'));
-  if (backup === undefined || restores) return;
+function assertBackupIsUsed({ backup, runbook }: SessionRequest, tools: Toolbox): void {
+  if (backup === undefined || backupReaders(runbook, tools).length > 0) return;
   throw new DrctlError('BadChoice', 'user', `--backup ${backup}: no step of ${runbook.name} restores from Velero`, {
     nextSteps: ['leave --backup out, or take a runbook with velero/restore: drctl runbook list'],
   });

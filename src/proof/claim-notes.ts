@@ -27,11 +27,14 @@ function withoutPod(claims: readonly ClaimFacts[], { mounted }: Indexed): string
   return `; no pod uses ${idle.slice(0, 3).join(', ')}${idle.length > 3 ? ` and ${idle.length - 3} more` : ''}`;
 }
 
-/** The same as a loss. An earlier run may have restored the claims. Then no step of this run tells the loss, and `lost` does. */
+/** The same as a loss. What a step of this run has restored, that step tells, and `lost` only repeats it. */
 export function lossIn(claims: readonly ClaimFacts[], at: Indexed): Pick<Finding, 'lost' | 'exchanged'> {
-  const isOfStep = (claim: ClaimFacts): boolean =>
-    isRestoredByStep(claim) ||
-    at.disks?.get(ec2VolumeIdOf(at.pvs.get(claim.volumeName ?? '')?.handle) ?? '')?.tags[STEP_TAG] !== undefined;
+  const isOfStep = (claim: ClaimFacts): boolean => {
+    const pv = at.pvs.get(claim.volumeName ?? '');
+    const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle) ?? '');
+    const isOfEarlierRun = Date.parse(disk?.createTime ?? pv?.createdAt ?? '') < Date.parse(at.began ?? '');
+    return !isOfEarlierRun && (isRestoredByStep(claim) || disk?.tags[STEP_TAG] !== undefined);
+  };
   const others = claims.filter((one) => !isOfStep(one));
   const notes = [`${chosenInstead(claims, at)}${asOf(others, at)}`, asOf(claims.filter(isOfStep), at)];
   const [exchanged = '', lost = ''] = notes.map((note) => note.replace(/^; /, ''));

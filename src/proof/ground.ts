@@ -32,6 +32,8 @@ export interface Ground {
   readonly hasOldLabels: boolean;
   /** RFC 3339: when the disaster began. */
   readonly since?: string;
+  /** RFC 3339: when the run began. */
+  readonly began?: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** Claims whose volumes live and end with their pods. */
@@ -73,6 +75,7 @@ export interface Indexed extends Pick<
   Ground,
   | 'namespace'
   | 'since'
+  | 'began'
   | 'now'
   | 'mounted'
   | 'files'

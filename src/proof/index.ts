@@ -197,6 +197,7 @@ async function claimsIn(
     before: Map.groupBy(own, ({ claim }) => claim),
     ...(cloud && { cloud }),
     ...(since !== undefined && { since }),
+    ...(began !== undefined && { began }),
   });
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);

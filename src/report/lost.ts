@@ -7,7 +7,6 @@ import { leftoversOf } from './leftovers.ts';
 export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' | 'proof'>): string[] {
   if (!state.proof) return [];
   const told = Object.values(state.steps).flatMap((step) => step.lost ?? []);
-  // an earlier run may have made a volume from a snapshot: then only the last look knows
   const { findings } = state.proof;
   const old = told.length > 0 ? told : findings.flatMap((one) => one.lost ?? []);
   const lost = [...findings.flatMap((one) => one.exchanged ?? []), ...old].map((one) => `${one}.`);

@@ -68,6 +68,15 @@ it.each([
   expect(wrongIn(await look({ objects, volumes, snapshots }))).toHaveLength(doubts);
   const [alone] = await look({ objects, volumes, snapshots: snapshots.slice(0, 1) });
   expect(alone?.exchanged?.includes('a backup, the oldest of 2026-03-01')).toBe(doubts === 1 || undefined);
+  // no step of a later run has restored it
+  const later = {
+    places: [{ endpoint: 'cluster' as const, namespace: 'shop' }],
+    manifests: [],
+    since: SINCE,
+    began: new Date().toISOString(),
+  };
+  const [again] = await prove(later, stillWorld({ objects, volumes, snapshots: snapshots.slice(0, 1) }));
+  expect(again?.exchanged).toContain('a backup, the oldest of 2026-03-01');
 });
 
 it('doubts a disk that was made empty lately also where nobody said when the disaster began', async () => {

@@ -29,7 +29,7 @@ export function outcomeOf(
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
   const key = `Restore ${name}`;
-  if (!ENDED.has(phase)) {
+  if (!hasEnded(restore)) {
     const value = numberAt(restore, 'status', 'progress', 'itemsRestored') ?? 0;
     const total = numberAt(restore, 'status', 'progress', 'totalItems');
     const progress = { value, ...(total !== undefined && { total }), unit: 'objects' };
@@ -46,7 +46,7 @@ export function outcomeOf(
     return {
       effect: 'blocked',
       because: `restore ${name} is ${phase}, and ${without.join(', and ')}: its data did not come back`,
-      next: [`see why: velero restore describe ${name} --details`],
+      next: retryLines(name, veleroNamespace),
     };
   const lacking = [
     ...missing,
@@ -69,11 +69,26 @@ export function outcomeOf(
   return {
     effect: 'blocked',
     because: `restore ${name} ended ${phase}${why.length > 0 ? `: ${why.join('; ')}` : ''}, ${errors} errors; missing: ${lacking.join(', ')}`,
-    next: [
-      `see why: velero restore describe ${name} --details`,
-      `try again: kubectl -n ${veleroNamespace} delete restores.velero.io ${name}`,
-    ],
+    next: retryLines(name, veleroNamespace),
   };
+}
+
+/** Whether Velero has done all that it will do of a restore. */
+export function hasEnded(restore: KubeObject): boolean {
+  return ENDED.has(textAt(restore, 'status', 'phase') ?? '');
+}
+
+/** The step has one name for its Restore. So the old one must go before another is made. */
+export function forgetLine(restore: string, veleroNamespace: string): string {
+  return `delete the Restore; what it has made stays: kubectl -n ${veleroNamespace} delete restores.velero.io ${restore}`;
+}
+
+function retryLines(restore: string, veleroNamespace: string): string[] {
+  return [
+    `see why: velero restore describe ${restore} --details`,
+    `to try again, ${forgetLine(restore, veleroNamespace)}`,
+    'to try another backup after that: --backup NAME',
+  ];
 }
 
 function withoutData(claims: readonly RestoredClaim[], state: RestoredClaim['state'], what: string): string[] {

@@ -11,6 +11,7 @@ import type { Json } from '../../model/json.ts';
 import { resourceOf } from '../../model/kube-kinds.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { createObject } from '../../changes/index.ts';
+import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { namespaceStateOf, type NamespaceState } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
@@ -18,7 +19,7 @@ import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from 
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { outcomeOf } from './restore-outcome.ts';
-import { fromAnother, withUnheard } from './told-otherwise.ts';
+import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims, setsText } from './restored-claims.ts';
 import { survived, survivorsOf } from './survivors.ts';
 import {
@@ -112,6 +113,7 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
   kind: 'converge',
   input,
   recovers: ({ namespace }) => namespace,
+  readsBackup: true,
   touches: ({ namespace, veleroNamespace, volumes, expect }) => [
     ...onEitherCluster({
       verbs: ['create'],
@@ -203,8 +205,12 @@ function restoreNameOf({ namespace }: Input, { address, impactAt = '' }: Situati
 
 function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const given = { ...written, backup: situation.backup ?? written.backup };
-  const refused = fromAnother(given.namespace, seen, situation) ?? uselessBackup(given, seen, situation);
-  const found = refused ?? withUnheard(planned(given, seen, situation), given.namespace, seen, situation);
+  const missing = expectedClaims(given).filter((name) => seen.missing.includes(`PersistentVolumeClaim ${name}`));
+  const refused =
+    fromAnother(given, seen, situation) ??
+    uselessBackup(given, seen, situation) ??
+    againstChoice(given, seen.claims, missing, situation);
+  const found = refused ?? withUnusedBackup(planned(given, seen, situation), seen, situation);
   const lost = isNeeded(found, seen, expectedClaims(given)) ? lostText(given, seen, situation) : undefined;
   return { ...found, ...(lost !== undefined && { lost }) };
 }
@@ -282,7 +288,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: [newItem(given, chosen.backup, because, situation)],
     because,
-    ...(chosen.backup.isFound && { mind }),
+    ...mindOf(chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
     ifNo: 'See all backups: velero backup get\nTo take another one, once the run is paused: drctl resume --backup NAME',
     evidence: [chosen.evidence],
   };

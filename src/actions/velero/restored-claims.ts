@@ -18,7 +18,7 @@ export interface RestoredClaim {
   readonly state: 'restored' | 'waiting' | 'empty' | 'gone' | 'older';
   /** The backup out of which Velero has made it, as its label says: at most 63 characters. */
   readonly backup?: string | undefined;
-  /** Of its volume: the name of the PersistentVolume, and its handle. */
+  /** Of its volume: the name of the PersistentVolume, its handle, its id in EC2, and the snapshot that it was made from. */
   readonly on?: readonly string[];
 }
 
@@ -42,9 +42,14 @@ export async function restoredClaims(
   return claims.map((claim) => ({
     name: claim.name,
     backup: claim.restoredFrom,
-    on: [claim.volumeName, volumes.get(claim.volumeName ?? '')?.pv.handle].filter((one) => one !== undefined),
+    on: namesOf(volumes.get(claim.volumeName ?? '')?.pv, disks),
     state: stateOf(claim, volumes.get(claim.volumeName ?? ''), { disks, files, impactAt }),
   }));
+}
+
+function namesOf(pv: PvFacts | undefined, disks: Known['disks']): string[] {
+  const id = ec2VolumeIdOf(pv?.handle);
+  return [pv?.name, pv?.handle, id, disks?.get(id ?? '')?.snapshotId].filter((one) => one !== undefined);
 }
 
 interface Volume {

@@ -3,7 +3,13 @@ import { textAt } from '../../inventory/fields.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
+import { forgetLine, hasEnded } from './restore-outcome.ts';
 import type { RestoredClaim } from './restored-claims.ts';
+
+interface Place {
+  readonly namespace: string;
+  readonly veleroNamespace: string;
+}
 
 interface Restored {
   /** The one of this step. */
@@ -20,43 +26,77 @@ function isLabelOf(backup: string, label: string): boolean {
 
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */
 export function fromAnother(
-  namespace: string,
+  { namespace, veleroNamespace }: Place,
   { restore, claims }: Restored,
   { backup }: Situation,
 ): Planned | undefined {
   if (backup === undefined) return undefined;
-  const labels = claims.flatMap((one) => (one.state === 'restored' ? (one.backup ?? []) : []));
+  const labels = labelsOf(claims);
   const used = restore ? textAt(restore, 'spec', 'backupName') : labels.find((one) => !isLabelOf(backup, one));
   if (used === undefined || used === backup) return undefined;
+  const phase = textAt(restore, 'status', 'phase');
+  if (restore && hasEnded(restore) && labels.length === 0 && (phase !== 'Completed' || claims.length > 0))
+    return {
+      effect: 'blocked',
+      because: `backup ${backup} cannot be restored yet: the Restore of ${used} is in the way. It ended ${phase ?? ''}`,
+      next: [forgetLine(restore.metadata.name, veleroNamespace)],
+      lasting: true,
+    };
+  const done = !restore || hasEnded(restore) ? 'was restored already' : 'is being restored';
   return {
     effect: 'blocked',
-    because: `backup ${backup} comes too late: ${used} was restored already, and Velero writes no second backup over that`,
+    because: `backup ${backup} comes too late: ${used} ${done}, and Velero writes no second backup over that`,
     next: [
-      `to go on with what was restored: --backup ${used}`,
+      `to go on with ${used}: --backup ${used}`,
       `to look at the other one beside it: velero restore create --from-backup ${backup} --namespace-mappings ${namespace}:${namespace}-copy`,
     ],
     lasting: true,
   };
 }
 
-/** Where the step has nothing to do: what a person has asked for, and it has not done. */
-export function withUnheard(
-  planned: Planned,
-  namespace: string,
-  { restore, claims }: Restored,
+function labelsOf(claims: readonly RestoredClaim[]): string[] {
+  return claims.flatMap((one) => (one.state === 'restored' ? (one.backup ?? []) : []));
+}
+
+/** Members of one service should have the data of one moment. One sentence, where the rest would get that of another backup. */
+export function mixedText(backup: string, claims: readonly RestoredClaim[]): string | undefined {
+  const other = labelsOf(claims).find((one) => !isLabelOf(backup, one));
+  return (
+    other &&
+    `some claims have the data of backup ${other} already, and keep it. To take that one for all: --backup ${other}`
+  );
+}
+
+/**
+ * A person has chosen a volume for a claim that gets, or has, the data of a backup. The run must not go on to the steps that let
+ * users write to it. `missing`: the names of the claims that Velero is to make.
+ */
+export function againstChoice(
+  { namespace }: Place,
+  claims: readonly RestoredClaim[],
+  missing: readonly string[],
   situation: Situation,
-): Planned {
-  if (planned.effect !== 'satisfied') return planned;
+): Planned | undefined {
   const choices = choicesIn(namespace, situation.choices);
-  const news = claims.flatMap(({ name, backup, on = [] }) => {
-    const chosen = choices[name];
-    return backup === undefined || chosen === undefined || on.includes(chosen)
-      ? []
-      : `claim ${name} has the data of backup ${backup}. This step does not move it to ${chosen}, which --choose names`;
-  });
-  const isUnused = situation.backup !== undefined && !restore && claims.every(({ backup }) => backup === undefined);
-  const unused = isUnused
-    ? `backup ${situation.backup ?? ''} was not restored: all that is expected is there`
-    : undefined;
-  return { ...planned, ...mindOf(planned.mind, unused), ...(news.length > 0 && { news }) };
+  const isOther = ({ name, backup, on = [] }: RestoredClaim): boolean =>
+    backup !== undefined && ![undefined, ...on].includes(choices[name]);
+  const has = claims.find(isOther);
+  const name = has?.name ?? missing.find((one) => choices[one] !== undefined);
+  if (name === undefined) return undefined;
+  const data = has ? `has the data of backup ${has.backup ?? ''}` : 'would get the data of a backup';
+  return {
+    effect: 'blocked',
+    because: `--choose names ${choices[name] ?? ''} for claim ${name}, but that claim ${data}. This step cannot put it on a chosen volume`,
+    next: [
+      `to go on with the backup, take the choice back: --choose ${namespace}/${name}=`,
+      `to take the chosen volume, add a step before this one, and resume with --accept-definition: {id: chosen, uses: pv/rebind, gate: {confirm: true}, with: {namespace: ${namespace}, claims: [${name}]}}`,
+    ],
+  };
+}
+
+/** Where the step has nothing to do: a backup that a person has named, and that nobody has restored. */
+export function withUnusedBackup(planned: Planned, { restore, claims }: Restored, { backup }: Situation): Planned {
+  if (planned.effect !== 'satisfied' || backup === undefined || restore) return planned;
+  if (claims.some((one) => one.backup !== undefined)) return planned;
+  return { ...planned, ...mindOf(planned.mind, `backup ${backup} was not restored: all that is expected is there`) };
 }

@@ -90,6 +90,21 @@ describe('a backup that a person names', () => {
     });
   });
 
+  it.each(['Failed', 'FailedValidation', 'PartiallyFailed'])(
+    'is offered after a restore that ended %s',
+    async (phase) => {
+      const failed = { ...(await madeIn()), status: { phase } };
+      const forget = expect.stringContaining(`delete restores.velero.io ${failed.metadata.name}`) as string;
+      expect(await planWith('hourly', [backup, failed])).toMatchObject({
+        next: [expect.anything(), forget, expect.stringContaining('--backup NAME')],
+      });
+      expect(await planWith('older', [backup, failed])).toMatchObject({
+        because: expect.stringContaining('is in the way') as string,
+        next: [forget],
+      });
+    },
+  );
+
   it('comes too late once another one was restored', async () => {
     expect(await planWith('older', [backup, await madeIn()])).toMatchObject({
       effect: 'blocked',
@@ -127,9 +142,37 @@ describe('a claim that somebody has restored from one backup', () => {
     });
   });
 
-  it('is not moved by --choose, and the run is told so', async () => {
-    expect(await planWith({ choices: { 'shop/db': 'vol-other' } })).toMatchObject({
-      news: [expect.stringContaining('vol-other')],
+  it.each(['vol-other', 'pv-other', 'snap-other'])('stops the run where a person has chosen %s for it', async (one) => {
+    expect(await planWith({ choices: { 'shop/db': one } })).toMatchObject({
+      effect: 'blocked',
+      next: [expect.stringMatching(/--choose shop\/db=$/), expect.stringContaining('pv/rebind')],
+    });
+  });
+
+  it.each(['vol-new', 'pv-new'])('may be chosen as it is, by the name %s', async (one) => {
+    expect(await planWith({ choices: { 'shop/db': one } })).toMatchObject({ effect: 'satisfied' });
+  });
+
+  const both = { ...input, selector: { app: 'db' }, expect: [...input.expect, { ...input.expect[0], name: 'log' }] };
+  const planBoth = (told: object) =>
+    planIn(
+      veleroRestore,
+      both,
+      { objects, volumes: [ec2VolumeFor('vol-new', 'db', { createTime: AFTER })] },
+      { impactAt: IMPACT, ...told },
+    );
+
+  it('is named where the other claims would get another backup', async () => {
+    expect(await planBoth({})).toMatchObject({
+      effect: 'changes',
+      mind: expect.stringContaining('--backup newer') as string,
+    });
+  });
+
+  it('has no sibling restored for which a person has chosen a volume', async () => {
+    expect(await planBoth({ choices: { 'shop/log': 'vol-other' } })).toMatchObject({
+      effect: 'blocked',
+      because: expect.stringContaining('would get the data of a backup') as string,
     });
   });
 });
