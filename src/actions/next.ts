@@ -33,7 +33,7 @@ export const SAY_IMPACT =
 
 /** For a person who has said no to the disks that drctl has found. */
 export function otherDisks(namespace: string): string {
-  return `See all disks of each claim: drctl volumes --namespace ${namespace}\nTo take another one, once the run is paused: drctl resume --choose ${namespace}/CLAIM=VOLUME`;
+  return `See all disks of each claim: drctl volumes --namespace ${namespace}\nTo take another one: drctl resume --choose ${namespace}/CLAIM=VOLUME`;
 }
 
 /** After this command, the disks of these PersistentVolumes outlive their claims. */

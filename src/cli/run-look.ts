@@ -83,7 +83,7 @@ async function showStatus(
           drivenBy: driver?.driver ?? null,
           ...heldJson(held),
         })
-      : `${statusText(run, printable(state), driver, { width, now: tools.clock.now(), colour: useColour(process.stdout) })}${held ? holdsText(printable(held), width) : ''}`,
+      : `${statusText(run, printable(state), driver, { width, now: tools.clock.now(), colour: useColour(process.stdout) })}${held ? holdsText(printable(held), width, isOver(state) ? undefined : run) : ''}`,
   );
   return state;
 }

@@ -1,5 +1,6 @@
 import { formatDuration } from '../model/duration.ts';
 import { DrctlError } from '../model/errors.ts';
+import { shortRun } from '../model/short-run.ts';
 import type { Host } from '../ports/host.ts';
 import type { Driver } from '../ports/run-store.ts';
 
@@ -33,12 +34,13 @@ export function runExists(run: string): DrctlError {
 }
 
 export function drivenByOther(run: string, by: Driver): DrctlError {
-  return new DrctlError('DrivenByOther', 'user', `run ${run} is with another process: ${holderOf(by)}`, {
+  const name = shortRun(run);
+  return new DrctlError('DrivenByOther', 'user', `run ${name} is with another process: ${holderOf(by)}`, {
     exit: 'driven',
     nextSteps: [
-      `watch it: drctl status ${run} --watch`,
-      `ask them to pause it: drctl pause ${run}`,
-      `if they are surely gone: drctl resume ${run} --take-over --because REASON`,
+      `see what it waits for, and how to answer that from here: drctl status ${name}`,
+      `ask that process to pause: drctl pause ${name}`,
+      `if it is surely gone: drctl resume ${name} --take-over --because REASON`,
     ],
   });
 }

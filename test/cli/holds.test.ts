@@ -74,7 +74,7 @@ it('does not promise that resuming a run starts its holds at once', () => {
   const hold = { object: 'Deployment shop/web', by: 'prod/stop', run: 'r-1', own: true, command: 'drctl resume ab12' };
   const text = holdsText({ target: 'prod', holds: [hold], unseen: [] });
   expect(text).toContain(
-    'A run is not through yet, and starts what it has stopped. To go on with it:\ndrctl resume ab12\n',
+    'A run has not ended, and will start what it has stopped. To continue it:\ndrctl resume ab12\n',
   );
   expect(text).not.toContain('To start them again:');
 });
@@ -86,4 +86,12 @@ it('names tags that are left, with the command that removes them', () => {
 drctl run end-protection --target prod --param namespace=shop
 `,
   );
+});
+
+it('is short below the status of the run that has stopped all of it, unless something runs again', () => {
+  const hold = { object: 'Deployment shop/web', by: 'prod/stop', run: 'r-1', own: true, command: 'drctl resume 1' };
+  const textOf = (one: object) => holdsText({ target: 'prod', holds: [{ ...hold, ...one }], unseen: [] }, 80, 'r-1');
+  expect(textOf({})).toBe('OFF  This run has stopped 1 object:\n    Deployment  shop/web\n');
+  expect(textOf({ acts: true })).toContain('1 of them runs again');
+  expect(textOf({ run: 'r-2' })).toContain('run r-2');
 });

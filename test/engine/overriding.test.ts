@@ -16,7 +16,7 @@ describe('overrides', () => {
   it('the question of a blocked step names the word that would override it', async () => {
     const bench = blocked();
     expect(await bench.run()).toMatchObject({ exit: 'paused' });
-    expect(bench.host.asked.at(-1)?.text).toContain('drctl resume run-1 --override in-the-way:x --because "…"');
+    expect(bench.host.asked.at(-1)?.text).toContain('drctl resume 1 --override in-the-way:x --because "…"');
     expect(bench.host.asked.at(-1)?.choices.map((one) => one.value)).not.toContain('override');
   });
 
@@ -73,7 +73,9 @@ describe('overrides', () => {
   it('is of no use against what is never overridable, which is said', async () => {
     const bench = blocked('wall');
     expect(await bench.run({ override: ['in-the-way:wall'], script: yes })).toMatchObject({ exit: 'paused' });
-    expect(bench.host.asked.at(-1)?.text).toContain('Next: take it away\nNothing overrides in-the-way:wall.');
+    expect(bench.host.asked.at(-1)?.text).toContain(
+      'Next: take it away\n--override cannot pass this check: in-the-way:wall.',
+    );
     expect(exceptions(bench)).toEqual([]);
     expect(bench.world.audit).toEqual([]);
   });

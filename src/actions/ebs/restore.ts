@@ -199,7 +199,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     items: found.map((one) => itemOf(one, zoneFor(one.claim.name, placing) ?? '', situation)),
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
     wrong: `${are} gone. Snapshots are left`,
-    ifNo: `To take another snapshot, once the run is paused: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
+    ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
     mind: 'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
     ...lost,
     evidence: [

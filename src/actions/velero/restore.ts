@@ -289,7 +289,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     items: [newItem(given, chosen.backup, because, situation)],
     because,
     ...mindOf(chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
-    ifNo: 'See all backups: velero backup get\nTo take another one, once the run is paused: drctl resume --backup NAME',
+    ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',
     evidence: [chosen.evidence],
   };
 }

@@ -89,7 +89,7 @@ export function againstChoice(
     because: `--choose names ${choices[name] ?? ''} for claim ${name}, but that claim ${data}. This step cannot put it on a chosen volume`,
     next: [
       `to go on with the backup, take the choice back: --choose ${namespace}/${name}=`,
-      `to take the chosen volume, add a step before this one, and resume with --accept-definition: {id: chosen, uses: pv/rebind, gate: {confirm: true}, with: {namespace: ${namespace}, claims: [${name}]}}`,
+      `to take the chosen volume, add {id: chosen, uses: pv/rebind, gate: {confirm: true}, with: {namespace: ${namespace}, claims: [${name}]}} before this step, in the runbook's file`,
     ],
   };
 }

@@ -9,11 +9,14 @@ const SHOWN = 6;
 /** Commands that let go, each for something else. */
 const COMMANDS = 12;
 
-/** What drctl holds on a target by the marks on its objects: since when, by which step and run, and what lets it go. */
-export function holdsText(held: StandingHolds, width = 80): string {
+/**
+ * What drctl holds on a target by the marks on its objects: since when, by which step and run, and what lets it go.
+ * `shown`: the run whose status stands above, with the command that continues it.
+ */
+export function holdsText(held: StandingHolds, width = 80, shown?: string): string {
   return `${taggedLines(held, width)
     .map((line) => `${line}\n`)
-    .join('')}${stoppedText(held, width)}`;
+    .join('')}${stoppedText(held, width, shown)}`;
 }
 
 /** A tag stops nothing, so it stands before what is off: on a small screen only the end is seen. */
@@ -32,9 +35,14 @@ function taggedLines({ target, tagged, holds }: StandingHolds, width: number): s
   return withHead(`${head} To remove it from those whose claims are back:`, commands, width);
 }
 
-function stoppedText({ target, holds, unseen }: StandingHolds, width: number): string {
+function stoppedText({ target, holds, unseen }: StandingHolds, width: number, shown: string | undefined): string {
   if (holds.length + unseen.length === 0) return '';
   const acting = holds.filter(({ acts }) => acts).length;
+  // the first line of the status must stay on a small screen
+  if (shown !== undefined && acting + unseen.length === 0 && holds.every(({ run }) => run === shown)) {
+    const own = `OFF  This run has stopped ${counted(holds.length, 'object')}:`;
+    return `${[own, ...rowsOf(holds, width)].join('\n')}\n`;
+  }
   const rest =
     acting === 0
       ? 'each stays stopped until drctl starts it again'
@@ -55,7 +63,7 @@ function stoppedText({ target, holds, unseen }: StandingHolds, width: number): s
     ),
     // A run that is not over starts them at its end. That stands last: on a small screen only the end is seen.
     ...withHead(
-      'A run is not through yet, and starts what it has stopped. To go on with it:',
+      'A run has not ended, and will start what it has stopped. To continue it:',
       commands.filter(isResume),
       width,
     ),

@@ -63,7 +63,9 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
 export function questionDetails({ card, text }: Question, { width }: Look): string[] {
   if (!card) return wrapped(text, width);
   return [
-    ...(card.instead === undefined ? [] : [...wrapped(card.instead, width), '']),
+    ...(card.instead === undefined
+      ? []
+      : [...wrapped(`After a no, the run is paused. Then:\n${card.instead}`, width), '']),
     ...card.where.filter(({ value }) => value !== '').flatMap(({ name, value }) => section(name, [value], width)),
     '',
     ...(card.found === undefined ? [] : [...wrapped(`Found: ${sentence(card.found)}`, width), '']),

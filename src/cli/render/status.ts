@@ -28,7 +28,7 @@ export function statusText(run: string, state: RunState, held: RunDriver | undef
     ...wrapped([startText(state, now), `${stepsText(state)}.`, driverText(state, held, now)].join(' '), width),
     ...(state.because === '' ? [] : wrapped(`${state.outcome}: ${whyIn(state)}`, width)),
     ...(state.undoing === undefined ? [] : wrapped(undoingText(name, state.undoing), width)),
-    ...(isStill(state, held) ? ['', 'Continue:', ...commandWrapped(`drctl resume ${name}`, width, '')] : []),
+    ...(isStill(state, held) ? ['Continue:', ...commandWrapped(`drctl resume ${name}`, width, '')] : []),
     ...questionLines(name, state, look),
     ...(isOver(state) ? [] : soFarLines(state, width)),
     ...section('NOT KNOWN', lostTexts(steps), width),
@@ -77,7 +77,10 @@ export function titleOf({ opened }: RunState): string {
 
 function headOf(state: RunState, held: RunDriver | undefined): string {
   if (isInterrupted(state, held)) return 'INTERRUPTED';
-  return state.openQuestions.length > 0 ? 'WAITS FOR YOU' : outcomeText(state).toUpperCase();
+  // a to-do that is left open is not why a run has paused after a no
+  const isDeclined = state.answers.at(-1)?.answer.value === 'no' && state.outcome === 'paused';
+  const open = state.openQuestions.filter(({ question }) => !isDeclined || question.kind !== 'task');
+  return open.length > 0 ? 'WAITS FOR YOU' : outcomeText(state).toUpperCase();
 }
 
 /** The journal says that it runs, and no process is there that could. */
@@ -159,7 +162,6 @@ function questionLines(run: string, { openQuestions }: RunState, { width, now }:
   return [
     '',
     ...columns(rows, width),
-    '',
     `Read and answer ${first.number} from here:`,
     ...commandWrapped(`drctl answer ${run} ${first.number}`, width, ''),
   ];

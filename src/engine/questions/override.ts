@@ -1,3 +1,4 @@
+import { shortRun } from '../../model/short-run.ts';
 import { type Guard, guardLabel, type Override } from '../../model/action.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { PlannedStep } from '../../model/plan.ts';
@@ -74,10 +75,10 @@ export function wordOn(guards: readonly Guard[]): JsonObject {
 
 /** What to type about a blocked step; the flags of `resume` with the run before them. */
 export function nextText({ next = [], guards = [] }: Pick<PlannedStep, 'next' | 'guards'>, run: string): string {
-  const resume = `drctl resume ${run}`;
+  const resume = `drctl resume ${shortRun(run)}`;
   const lines = next.map((one) => `Next: ${one.replace(/(^|: )--/, `$1${resume} --`)}`);
   const never = guards.filter((one) => !one.overridable).map(guardLabel);
-  if (never.length > 0) lines.push(`Nothing overrides ${never.join(', ')}.`);
+  if (never.length > 0) lines.push(`--override cannot pass this check: ${never.join(', ')}.`);
   // the flags of all answers in one line would be pasted, and say all of them
   else if (guards.length > 0 && answersAmong(guards).length === 0) {
     const flags = guards.map((one) => `--override ${guardLabel(one)}`).join(' ');
