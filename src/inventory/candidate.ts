@@ -2,6 +2,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import type { AttachmentFacts } from './survey.ts';
+import { namesOfVolume } from './volume-handle.ts';
 
 /** A claim that should be there again, with what its manifest asks for, as far as there is one. */
 export interface ExpectedClaim {
@@ -43,7 +44,9 @@ export interface Candidate {
 export function isNamed(candidate: Pick<Candidate, 'pv' | 'cloud'>, chosen: string | undefined): boolean {
   return (
     chosen !== undefined &&
-    [candidate.pv?.name, candidate.pv?.handle, candidate.cloud?.id, candidate.cloud?.snapshotId].includes(chosen)
+    [...(candidate.pv ? namesOfVolume(candidate.pv) : []), candidate.cloud?.id, candidate.cloud?.snapshotId].includes(
+      chosen,
+    )
   );
 }
 

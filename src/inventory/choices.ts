@@ -1,5 +1,6 @@
 import type { Situation } from '../model/action.ts';
 import type { PvFacts } from './persistent-volume.ts';
+import { namesOfVolume } from './volume-handle.ts';
 
 type Choices = Situation['choices'];
 
@@ -14,9 +15,9 @@ export function choicesIn(namespace: string, choices: Choices = {}): Record<stri
 }
 
 /** Whether a person has chosen this volume for a claim of the namespace, whatever claim it is of. */
-export function isChosenFor(namespace: string | undefined, { name, handle }: PvFacts, choices: Choices): boolean {
+export function isChosenFor(namespace: string | undefined, pv: PvFacts, choices: Choices): boolean {
   return (
     namespace !== undefined &&
-    Object.values(choicesIn(namespace, choices)).some((one) => one === name || one === handle)
+    Object.values(choicesIn(namespace, choices)).some((one) => namesOfVolume(pv).includes(one))
   );
 }

@@ -14,7 +14,7 @@ import { attachmentProblems, zoneProblems } from './placement.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { bytesOf, gibOf } from './quantity.ts';
 import type { Survey } from './survey.ts';
-import { ec2VolumeIdOf, isDisk, isEbs } from './volume-handle.ts';
+import { ec2VolumeIdOf, isDisk, isEbs, namesOfVolume } from './volume-handle.ts';
 
 export interface Question {
   readonly claim: ExpectedClaim;
@@ -93,7 +93,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
 }
 
 function notFree(chosen: string, { namespace }: ExpectedClaim, { volumes, strayed = [] }: Survey): Problem {
-  const held = [...volumes, ...strayed].find(({ name, handle }) => name === chosen || handle === chosen);
+  const held = [...volumes, ...strayed].find((pv) => namesOfVolume(pv).includes(chosen));
   const by = held?.claim;
   if (!by) return { code: 'two-volumes', text: `the chosen ${chosen} is no volume of namespace ${namespace}` };
   const text = `the chosen ${chosen} is held by claim ${by.namespace}/${by.name}`;

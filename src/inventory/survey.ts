@@ -6,7 +6,7 @@ import { claimFactsOf, type ClaimFacts } from './claim.ts';
 import { disksIn, type Disk } from './disks.ts';
 import { listAt, textAt } from './fields.ts';
 import { OLD_ZONE_KEY, pvFactsOf, type PvFacts } from './persistent-volume.ts';
-import { ec2VolumeIdOf } from './volume-handle.ts';
+import { ec2VolumeIdOf, namesOfVolume } from './volume-handle.ts';
 
 export interface SurveyScope {
   readonly endpoint: 'cluster' | 'argocd';
@@ -76,7 +76,7 @@ export async function survey(world: ReadWorld, scope: SurveyScope): Promise<Surv
   ]);
   const wanted = scope.claims && new Set(scope.claims);
   const volumes = volumesInScope(pvs, scope);
-  const chosen = pvs.filter(({ name, handle = '' }) => scope.chosen?.some((one) => [name, handle].includes(one)));
+  const chosen = pvs.filter((pv) => scope.chosen?.some((one) => namesOfVolume(pv).includes(one)));
   const cloud = await cloudFacts(world, { pvs, claims }, [...volumes, ...chosen], scope);
   const names = new Set(volumes.map((volume) => volume.name));
   const disks = new Set(cloud?.volumes.map(({ id }) => id));

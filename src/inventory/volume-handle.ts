@@ -22,6 +22,20 @@ export function normaliseHandle(driver: string, handle: string): string {
   return isEbs(driver) ? bare : `${driver}/${handle}`;
 }
 
+/** What a person may call a volume: the name of its PersistentVolume, and its handle, as drctl or as the driver writes it. */
+export function namesOfVolume({
+  name,
+  driver = '',
+  handle,
+}: {
+  readonly name: string;
+  readonly driver?: string | undefined;
+  readonly handle?: string | undefined;
+}): string[] {
+  if (handle === undefined) return [name];
+  return [name, handle, ...(handle.startsWith(`${driver}/`) ? [handle.slice(driver.length + 1)] : [])];
+}
+
 /** The EC2 volume id behind a normalised handle; undefined for volumes of another kind. */
 export function ec2VolumeIdOf(handle: string | undefined): string | undefined {
   return handle !== undefined && EBS_ID.test(handle) ? handle : undefined;

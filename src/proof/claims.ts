@@ -3,7 +3,7 @@ import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
-import { ec2VolumeIdOf, isOfNode } from '../inventory/volume-handle.ts';
+import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
 import { diskOf, type Ground, type Indexed, indexOf, isSince, isYoung } from './ground.ts';
 import { besideSnapshot } from './other-snapshots.ts';
@@ -108,8 +108,8 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
 function namesAnother(choice: string, pv: PvFacts, { pvs, disks }: Indexed): boolean {
   if (choice.startsWith(OF_CLAIM)) return choice !== `${OF_CLAIM}${pv.movedFrom ?? ''}`;
   const id = ec2VolumeIdOf(pv.handle);
-  if ([pv.name, pv.handle, id, disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
-  const named = pvs.get(choice) ?? [...pvs.values()].find(({ handle }) => handle === choice);
+  if ([...namesOfVolume(pv), disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
+  const named = pvs.get(choice) ?? [...pvs.values()].find((one) => namesOfVolume(one).includes(choice));
   return named
     ? named.handle !== pv.handle
     : choice.startsWith('vol-') || (choice.startsWith('snap-') && disks !== undefined);

@@ -1,7 +1,7 @@
 import { type ClaimFacts, claimFactsOf } from '../../inventory/claim.ts';
 import { type FileRestore, fileRestoresIn, isFilled } from '../../inventory/file-restores.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { ownsClaim, setFactsOf } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
@@ -18,7 +18,7 @@ export interface RestoredClaim {
   readonly state: 'restored' | 'waiting' | 'empty' | 'gone' | 'older';
   /** The backup out of which Velero has made it, as its label says: at most 63 characters. */
   readonly backup?: string | undefined;
-  /** Of its volume: the name of the PersistentVolume, its handle, its id in EC2, and the snapshot that it was made from. */
+  /** Of its volume: the name of the PersistentVolume, its handle, and the snapshot that it was made from. */
   readonly on?: readonly string[];
 }
 
@@ -48,8 +48,8 @@ export async function restoredClaims(
 }
 
 function namesOf(pv: PvFacts | undefined, disks: Known['disks']): string[] {
-  const id = ec2VolumeIdOf(pv?.handle);
-  return [pv?.name, pv?.handle, id, disks?.get(id ?? '')?.snapshotId].filter((one) => one !== undefined);
+  const snapshot = disks?.get(pv?.handle ?? '')?.snapshotId;
+  return [...(pv ? namesOfVolume(pv) : []), ...(snapshot === undefined ? [] : [snapshot])];
 }
 
 interface Volume {

@@ -58,6 +58,12 @@ describe('one disk takes one PersistentVolume, whatever its driver', () => {
 });
 
 describe('a volume that a person has chosen', () => {
+  it.each(['other', 'image-1', 'rbd.csi.ceph.com/image-1'])('may be called %s', async (name) => {
+    const two = [rbd(), rbd({ name: 'other', handle: 'image-1' })];
+    const planned = await plan(two, input, { choices: { 'shop/data-kafka-0': name } });
+    expect(changesIn(planned).at(-1)?.after).toMatchObject({ spec: { volumeName: 'other' } });
+  });
+
   const choices = { 'shop/data-kafka-0': 'freed' };
   const freed = rbd({ name: 'freed', claim: undefined, phase: 'Available', policy: 'Delete' });
 
