@@ -245,11 +245,15 @@ function readBy(
   const all = recurses ? layout.below(folder, owner.tool === 'argocd') : layout.filesIn(folder);
   return all
     .filter((path) => isKustomization(path) || (owner.tool === 'flux' ? FLUX_READS : ARGOCD_READS).test(path))
+    .filter((path) => owner.tool !== 'flux' || !FLUX_LEAVES_OUT.test(path))
     .filter((path) => reads(folder === '.' ? path : path.slice(folder.length + 1)));
 }
 
 /** fluxcd/pkg, `kustomize_generator.go`: Flux passes JSON by. */
 const FLUX_READS = /\.ya?ml$/;
+/** fluxcd/pkg, `sourceignore.go`: files of CI servers and other tools are not in an artifact, unless the source has rules of its own. */
+const FLUX_LEAVES_OUT =
+  /(?:^|\/)(?:\.(?:github|circleci)(?:\/|$)|(?:\.(?:travis|gitlab-ci|drone|goreleaser)|appveyor|codeship-(?:services|steps))\.yml$|(?:cloudbuild|\.sops|\.flux)\.yaml$)/;
 /** argo-cd, `reposerver/repository`, `manifestFile`. */
 const ARGOCD_READS = /\.(?:ya?ml|json)$/;
 

@@ -15,6 +15,7 @@ import {
 import { homeFolder, isArgoObject } from './identity.ts';
 import type { Kustomization } from './kustomization.ts';
 import { foldersAround } from './layout.ts';
+import { likeliestAmong } from './likeliest.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { missingAmong } from './missing.ts';
 import { inNamespace } from './naming.ts';
@@ -81,28 +82,29 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
   const queue: Arrival[] = parts.tops
     .filter((top) => !covered.has(top))
     .map((top) => ({ objects: inCluster(parts.appliedFrom(top).filter(isOn)), owner: parts.builderOf(top) }));
-  const begun = new Set<string>();
+  const begun = new Map<string, Attempt>();
   const reached = new Set<string>();
-  const stuck = new Set<string>();
-  const idle: Deployment[] = [];
+  const attempts: Attempt[] = [];
   const missing = missingAmong(kustomizations);
   const isUncopied = uncopiedAmong(manifests);
   const readings: Reading[] = [];
   const deploy = (one: Manifest): void => {
     reached.add(wayOf(one, rootOf));
     for (const deployment of deploymentsOf(one)) {
-      if (parts.layout.find(deployment.path).length === 0) idle.push(deployment);
+      const attempt = { by: one, deployment, isRefused: false };
+      attempts.push(attempt);
       if (!isHere(deployment)) {
         readings.push({ by: one.file, deployment });
         continue;
       }
       const { label, server, home: at, cluster } = deployment.owner;
       const key = [label, server, at, cluster, deployment.path, one.file, one.ordinal].join('\0');
+      attempt.isRefused = begun.get(key)?.isRefused ?? false;
       if (begun.has(key)) continue;
-      begun.add(key);
+      begun.set(key, attempt);
       for (const { folder, owner } of meantBy(deployment, parts)) {
-        if (isUncopied(deployment) || missing.isRefused(one, deployment, folder, readIn(deployment, folder, parts)))
-          stuck.add(readFrom(deployment));
+        attempt.isRefused ||=
+          isUncopied(deployment) || missing.isRefused(one, deployment, folder, readIn(deployment, folder, parts));
         readings.push({ by: one.file, deployment: { ...deployment, owner }, folder });
         const builds = owner.tool === 'flux' || parts.isKustomization(folder);
         const objects = parts.build(deployment, folder).filter(({ isSkipped }) => builds || !isSkipped);
@@ -137,12 +139,27 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
     builtBy: (deployment) => objectsFor(deployment, parts),
     unread,
     leftOut,
-    stuck,
-    idle,
+    ...troubleAmong(attempts, parts),
     whyTwice: (one) =>
       takenUpTwice(one, foldersOf(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
     problems: parts.problems(),
     notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed],
+  };
+}
+
+/** One deployment of one manifest, and whether one of its folders cannot be built. */
+interface Attempt {
+  readonly by: Manifest;
+  readonly deployment: Deployment;
+  readonly isRefused: boolean;
+}
+
+/** An old copy of an owner stops nobody. */
+function troubleAmong(attempts: readonly Attempt[], { layout }: Parts): Pick<Placement, 'stuck' | 'idle'> {
+  const live = [...Map.groupBy(attempts, ({ deployment }) => readFrom(deployment)).values()].flatMap(likeliestAmong);
+  return {
+    stuck: new Set(live.filter(({ isRefused }) => isRefused).map(({ deployment }) => readFrom(deployment))),
+    idle: live.map(({ deployment }) => deployment).filter(({ path }) => layout.find(path).length === 0),
   };
 }
 

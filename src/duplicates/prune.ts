@@ -1,5 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
+import { isBuiltInNamespace } from '../model/kube-kinds.ts';
 import {
   applicationTargetOf,
   destinationText,
@@ -64,9 +65,8 @@ const KEEP = 'helm.sh/resource-policy';
 const DEFINITION = 'a cascade leaves definitions';
 const BUILT_IN = 'Kubernetes refuses to delete it';
 
-/** Kubernetes, admission plugin `NamespaceLifecycle`. */
 export function isBuiltIn({ kind, group, name }: Pick<Manifest, 'kind' | 'group' | 'name'>): boolean {
-  return kind === 'Namespace' && group === '' && ['default', 'kube-system', 'kube-public'].includes(name);
+  return kind === 'Namespace' && group === '' && isBuiltInNamespace(name);
 }
 
 /** `content` is the object as it was before, where that is known. `isOwnerDeleted`: it goes because its owner does. */

@@ -152,3 +152,8 @@ export function resourceOf(kind: string): string {
 export function isKnownGroup(group: string): boolean {
   return Object.hasOwn(TABLE, group);
 }
+
+/** Kubernetes refuses to delete these namespaces (admission plugin `NamespaceLifecycle`). */
+export function isBuiltInNamespace(name: string): boolean {
+  return ['default', 'kube-system', 'kube-public'].includes(name);
+}

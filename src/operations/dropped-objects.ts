@@ -106,6 +106,12 @@ export function droppedByItself(before: Scan, after: Scan): Leaving[] {
     });
 }
 
+/** The sync in which an owner prunes itself also prunes all else that has left its folder. For that it needs no finalizer. */
+export function inSameSync(gone: readonly Manifest[], dropping: readonly Leaving[]): Manifest[] {
+  const owners = dropping.flatMap(({ manifest }) => manifest.owner ?? []);
+  return gone.filter(({ owner }) => owners.some(({ label, home }) => label === owner?.label && home === owner.home));
+}
+
 /** An ApplicationSet deletes an Application that it no longer makes, also where another set makes one of that name for another cluster. */
 export function droppedBySet(before: Scan, after: Scan): Leaving[] {
   const sets = new Set(after.manifests.filter(isSet).map((one) => `${one.file} ${labelOf(one)}`));

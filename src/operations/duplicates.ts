@@ -50,7 +50,7 @@ export interface DuplicatesReport {
   /** With a revision to compare with. */
   readonly changes?: ManifestChanges & {
     readonly since: string;
-    /** Where `since` has commits that the later side lacks: the last commit of both. */
+    /** Where `since` has commits that the later side lacks: the last commit of both, or `TOO_SHALLOW`. */
     readonly fork: string | undefined;
     /** Owners that prune, and whose kustomization holds an object twice. */
     readonly stopped: readonly string[];

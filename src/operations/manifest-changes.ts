@@ -20,7 +20,14 @@ import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
 import { isOfDatabase } from '../inventory/custom-kinds.ts';
-import { droppedByItself, droppedByOne, droppedBySet, syncedFirst, takenOverBySet } from './dropped-objects.ts';
+import {
+  droppedByItself,
+  droppedByOne,
+  droppedBySet,
+  inSameSync,
+  syncedFirst,
+  takenOverBySet,
+} from './dropped-objects.ts';
 import { leavingObjects, redirected, type RedirectedApplication } from './redirected-applications.ts';
 import { remadeAmong } from './remade-objects.ts';
 import { valuesOf, type Scan } from './scan-manifests.ts';
@@ -164,12 +171,13 @@ async function judgedChanges(
     (one) => isPrunable(one) && ![unused, broken, added, templated].some((set) => set.has(one)),
   );
   const applications = redirected(found.kept, surroundings);
+  const dropping = droppedByItself(earlier, later);
   const leaving = [
     ...leavingObjects(applications, before, after, surroundings),
     ...droppedByOne(before, after, surroundings, isPrunable),
     ...droppedBySet(before, after),
     ...takenOverBySet(before, after, surroundings),
-    ...droppedByItself(earlier, later),
+    ...dropping,
     ...(await syncedFirst(before, after)),
   ];
   const gone = [...moved.map((one) => one.before), ...removed];
@@ -216,7 +224,7 @@ async function judgedChanges(
             prunedOf(one.manifest, values.get(one.manifest), `${one.because}${orChart}`, one.isOwnerDeleted),
           ),
       ].filter(({ manifest }) => !isStuck(manifest)),
-      new Set([...handovers, ...leaving].map(({ manifest }) => manifest)),
+      new Set([...[...handovers, ...leaving].map(({ manifest }) => manifest), ...inSameSync(gone, dropping)]),
     ),
   };
 }

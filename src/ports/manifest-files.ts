@@ -53,10 +53,13 @@ export interface ManifestFiles {
   read(file: ManifestFile): Promise<string>;
 }
 
+/** In place of a commit that a shallow clone does not have. */
+export const TOO_SHALLOW = 'unknown';
+
 export interface ManifestAccess {
   readonly tree: ManifestFiles;
   /** In the repository that holds the first of the paths. Throws `UnknownRevision`, `NotARepository` or `GitMissing`. */
   revision(name: string, paths: readonly string[]): Promise<ManifestFiles>;
-  /** The last commit that both have, if `from` has commits that `to` lacks. Undefined also where git cannot tell, as in a shallow clone. */
+  /** The last commit that both have, if `from` has commits that `to` lacks. `TOO_SHALLOW` where the clone has too little history to tell. */
   forkOf(from: string, to: string, paths: readonly string[]): Promise<string | undefined>;
 }

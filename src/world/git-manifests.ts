@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { isDynamicPattern } from 'tinyglobby';
 import { DrctlError } from '../model/errors.ts';
 import { matchesGlob } from '../model/glob.ts';
-import type { ManifestFile, ManifestFiles, NotRead } from '../ports/manifest-files.ts';
+import { TOO_SHALLOW, type ManifestFile, type ManifestFiles, type NotRead } from '../ports/manifest-files.ts';
 import { isWithin, repositoryAround } from './git-remotes.ts';
 import { decoded, isManifestName, isSkipped, RENDERER_FILES } from './manifest-names.ts';
 
@@ -71,7 +71,13 @@ export async function forkOf(from: string, to: string, paths: readonly string[])
     said(['merge-base', '--end-of-options', from, to]),
     said(['rev-parse', '--verify', '--quiet', '--end-of-options', `${from}^{commit}`]),
   ]);
-  return fork === '' || fork === commit ? undefined : fork.slice(0, 12);
+  if (fork !== '') return fork === commit ? undefined : fork.slice(0, 12);
+  const [isShallow, later] = await Promise.all([
+    said(['rev-parse', '--is-shallow-repository']),
+    said(['cat-file', 'commit', '--end-of-options', to]),
+  ]);
+  // a commit names its parents also where the clone lacks them: a CI server checks a pull request out as such a merge
+  return isShallow === 'true' && !later.split('\n').includes(`parent ${commit}`) ? TOO_SHALLOW : undefined;
 }
 
 /** Where git is started: what the first path names, or the folder around it. */

@@ -128,6 +128,15 @@ it('says that a revision is ahead of the branch, and names the commit to compare
     `--changed-since ${fork.slice(0, 12)}`,
   );
   expect((await reportIn(root, { changedSince: `${fork}..ahead` })).changes?.fork).toBeUndefined();
+
+  const shallow = folderOf({});
+  git('branch', 'behind');
+  git('-C', shallow, 'init', '-q');
+  git('-C', shallow, 'fetch', '-q', '--depth=1', `file://${root}`, 'ahead:ahead', 'behind:behind');
+  const doubted = (await reportIn(shallow, { changedSince: 'ahead..behind' })).changes;
+  expect(doubted && changesLines(doubted, 'all', 200, paintOf(false))[0]).toContain('too shallow to tell');
+  // as a pull request is checked out: the revision is a parent
+  expect((await reportIn(shallow, { changedSince: 'behind..ahead' })).changes?.fork).toBeUndefined();
 });
 
 describe('the source of an Application', () => {

@@ -37,7 +37,7 @@ describe('SARIF', () => {
       ['redefinition', 'error'],
       ['copy', 'note'],
       ['not-seen', 'note'],
-      ['unreadable', 'warning'],
+      ['unreadable', 'error'],
     ]);
     expect(results[0]).toMatchObject({
       message: { text: expect.stringContaining('c.yaml:2') },

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import {
   application,
+  changeOf,
   changesOf,
   commitIn,
   findingsOf,
@@ -254,3 +255,56 @@ it('the Namespace default takes nothing along', async () => {
   const after = { 'own.yaml': flux('db', 'db'), 'db/c.yaml': claim('data', 'default') };
   expect(await changesOf({ ...after, 'db/n.yaml': manifest('v1', 'Namespace', 'default') }, after)).not.toContain(LOST);
 });
+
+describe('a root without a finalizer that prunes itself also prunes what leaves its folder with it', () => {
+  const before = {
+    'argo/root.yaml': application('root', 'argo'),
+    'argo/db.yaml': cascading('db', 'db'),
+    'argo/own.yaml': claim('own'),
+    'argo/web.yaml': application('web', 'web'),
+    'db/claim.yaml': claim('data'),
+    'web/claim.yaml': claim('stays'),
+  };
+  const { 'argo/web.yaml': web, ...others } = before;
+
+  it.each<[string, Files]>([
+    ['by a new kustomization', { ...before, 'argo/kustomization.yaml': listing('web.yaml') }],
+    ['by a new chart', { ...others, 'argo/Chart.yaml': 'name: apps\n', 'argo/templates/web.yaml': web }],
+  ])('%s', async (_, after) => {
+    expect((await changesOf(before, after)).filter((one) => one.includes('Claim')).toSorted()).toEqual([
+      LOST,
+      'deletes PersistentVolumeClaim own',
+    ]);
+  });
+});
+
+describe.each<[string, Files]>([
+  ['cannot be built', { 'old/kustomization.yaml': listing('gone.yaml') }],
+  ['is not there', {}],
+])('an archived copy of an owner whose folder %s', (_, folder) => {
+  const live = { 'root.yaml': application('root', 'argo'), 'argo/db.yaml': application('db', 'db') };
+  const kept = { ...live, 'db/settings.yaml': manifest('v1', 'ConfigMap', 'settings') };
+  const copy = { 'archive/db.yaml': application('db', 'old'), ...folder };
+
+  it('is not said to sync again when it goes', async () => {
+    expect((await changeOf({ ...kept, ...copy }, kept)).changes?.mended).toEqual([]);
+  });
+
+  it('hides no deletion when it comes', async () => {
+    expect(await changesOf({ ...kept, 'db/claim.yaml': claim('data') }, { ...kept, ...copy })).toEqual([LOST]);
+  });
+});
+
+it.each(['db/cloudbuild.yaml', 'db/.drone.yml', 'db/.sops.yaml'])(
+  'Flux does not get %s, and Argo CD does',
+  async (file) => {
+    for (const [owner, lost] of [
+      [flux, [LOST]],
+      [application, []],
+    ] as const) {
+      const files = { 'own.yaml': owner('db', 'db'), 'db/settings.yaml': manifest('v1', 'ConfigMap', 'settings') };
+      const before = { ...files, 'db/claim.yaml': claim('data') };
+      expect(await changesOf(before, { ...files, [file]: claim('data') })).toEqual(lost);
+    }
+  },
+);

@@ -8,6 +8,7 @@ import type { Pruned } from '../../duplicates/prune.ts';
 import { knownKind } from '../../model/kube-kinds.ts';
 import type { DuplicatesReport } from '../../operations/duplicates.ts';
 import type { RedirectedApplication } from '../../operations/redirected-applications.ts';
+import { TOO_SHALLOW } from '../../ports/manifest-files.ts';
 import { handoverLines } from './duplicates-handovers.ts';
 import { columns, wrapped } from './layout.ts';
 import { placeLines } from './place-lines.ts';
@@ -86,7 +87,7 @@ export function changesLines(changes: Changes, seen: Seen, width: number, paint:
     );
   const handovers = handoverLines(handedOver, width, paint);
   return [
-    ...(changes.fork === undefined ? [] : [...wrapped(forkText(since, changes.fork), width, '', '  '), '']),
+    ...(changes.fork === undefined ? [] : [...wrapped(`Note: ${forkText(since, changes.fork)}`, width, '', '  '), '']),
     ...(changes.stopped.length === 0 ? [] : [...wrapped(stoppedText(changes.stopped), width, '', '  '), '']),
     ...handovers.slice(0, MOST_OWNERS).flatMap((lines) => [...lines, '']),
     ...more(handovers.length - MOST_OWNERS, 'changes of owners'),
@@ -156,6 +157,8 @@ function templatesText(gone: readonly string[]): string {
 }
 
 export function forkText(since: string, fork: string): string {
+  if (fork === TOO_SHALLOW)
+    return `this clone is too shallow to tell whether ${since} has commits that this branch lacks. What they added would look deleted. To find out: git fetch --unshallow`;
   return `${since} has commits that this branch lacks. What they added looks deleted, though a merge keeps it. To see only the changes of this branch: --changed-since ${fork}`;
 }
 

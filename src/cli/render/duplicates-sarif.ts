@@ -55,7 +55,9 @@ export function duplicatesSarif(report: DuplicatesReport): unknown {
           ...deletionResults(report),
           ...(changes ? notJudgedTexts(changes) : []).map((text) => result('not-judged', 'warning', text, [WHOLE])),
           ...notSeenResults(report),
-          ...report.unreadable.map((one) => result('unreadable', 'warning', `Not compared: ${one.reason}`, [one])),
+          ...report.unreadable.map((one) =>
+            result('unreadable', one.passes ? 'warning' : 'error', `${one.file} is not compared: ${one.reason}`, [one]),
+          ),
         ],
       },
     ],
