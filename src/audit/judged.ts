@@ -119,7 +119,8 @@ function ownCopyOf(claim: Thing, seen: Seen): Copy | undefined {
     ...(backup ? [{ by: `Backup ${backup.name}`, at: backup.at, doubt: doubtOf(backup, claim, seen) }] : []),
     ...marksOf(claim, view)
       .flatMap((mark) => copies.get(mark) ?? [])
-      .filter(({ homes = [] }) => !homes.includes(claim.object.metadata.namespace)),
+      .filter(({ homes = [] }) => !homes.includes(claim.object.metadata.namespace))
+      .filter((copy) => !isSnapshotGone(copy, claim, snapshots)),
   ];
   const own = all.filter(({ at, isOfDisk = false }) => isOfDisk || at >= made).toSorted((a, b) => b.at - a.at);
   return own.find(({ at, doubt }) => doubt === undefined && view.now - at < RECENT) ?? own[0];
@@ -131,7 +132,16 @@ const SKEW = 5 * 60_000;
 /** Velero goes on counting a snapshot that somebody has deleted. What it has copied into its bucket needs none. */
 function isGone({ at, named, object }: DatedBackup, claim: Thing, snapshots: Seen['snapshots']): boolean {
   if (named.has(keyOfClaim(claim)) || fieldOf(object, 'spec', 'snapshotMoveData') === true) return false;
-  return (snapshots.get(keyOfClaim(claim)) ?? at) < at - SKEW;
+  return isSnapshotGone({ at, isOfDisk: true }, claim, snapshots);
+}
+
+/** A copy that names an EC2 volume is a snapshot. Its object in the cluster stays ready when somebody deletes it in EC2. */
+function isSnapshotGone(
+  { at, isOfDisk }: Pick<Copy, 'at' | 'isOfDisk'>,
+  claim: Thing,
+  snapshots: Seen['snapshots'],
+): boolean {
+  return isOfDisk === true && (snapshots.get(keyOfClaim(claim)) ?? at) < at - SKEW;
 }
 
 /** `shop/data`: disks that would be lost, and of which there is no copy yet. That is no finding, since the next backup has them. */
@@ -168,8 +178,12 @@ function namesOf(claims: readonly Thing[]): string {
 }
 
 /** By the newest backup that should have it. */
-function whyNot(claim: Thing, { backups, view, snapshots }: Seen): string {
+function whyNot(claim: Thing, { backups, view, snapshots, copies }: Seen): string {
   const { namespace = '', name } = claim.object.metadata;
+  const gone = marksOf(claim, view)
+    .flatMap((mark) => copies.get(mark) ?? [])
+    .find((copy) => isSnapshotGone(copy, claim, snapshots));
+  if (gone) return `${gone.by} says that it has a copy of claim ${name}, but EC2 does not have that snapshot.`;
   const newest = backups.find((one) => concerns(one, namespace));
   if (!newest) {
     const isTried = view
@@ -187,7 +201,7 @@ function whyNot(claim: Thing, { backups, view, snapshots }: Seen): string {
     return `No backup of claim ${name} is known here that would outlive the namespace.${why}${more}`;
   }
   const its = `The newest backup of ${namespace}, ${newest.name},`;
-  if (newest.isForeign) return `${its} was not made on this cluster, and may have the data of another one.`;
+  if (newest.isForeign) return `${its} does not seem to be made on this cluster, and may have the data of another one.`;
   if (newest.broken.has(keyOfClaim(claim))) return `${its} has not copied claim ${name}: that part did not complete.`;
   if (newest.disks === 0) return `${its} has no copy of any disk.`;
   if (newest.trouble !== undefined) return `${its} cannot be restored: ${newest.trouble}.`;

@@ -50,8 +50,13 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
       throw new DrctlError('BadUsage', 'user', `--schedule ${flags.schedule} is no time of cron`, {
         nextSteps: ["each day at six: --schedule '0 6 * * *'"],
       });
+    const namespace = flags['job-namespace'] ?? 'drctl';
+    if (!/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace))
+      throw new DrctlError('BadUsage', 'user', `--job-namespace ${namespace} is no name of a namespace`, {
+        nextSteps: ['use small letters, digits and hyphens: --job-namespace drctl'],
+      });
     const place = flags.context === undefined ? undefined : { context: flags.context };
-    process.stdout.write(scheduleOf(flags.schedule, flags.image ?? '', flags['job-namespace'] ?? 'drctl', place));
+    process.stdout.write(scheduleOf(flags.schedule, flags.image ?? '', namespace, place));
     return EXIT_CODES.done.code;
   }
   const kubeconfig = resolve(whereIs(flags.context, flags.kubeconfig));

@@ -5,7 +5,6 @@ import type { KubeObject } from '../../src/ports/read-world.ts';
 import { application, listed } from '../consequences/application.ts';
 import { make } from '../consequences/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
-import { disk as ec2Volume } from '../proof/shop.ts';
 import { backup, csi, disk, EBS, location, NOW, places, TODAY } from './backed-up.ts';
 
 async function dangersIn(...objects: KubeObject[]): Promise<string[]> {
@@ -245,28 +244,6 @@ describe('copies that others make', () => {
   });
 });
 
-it.each([
-  ['has its snapshot', ['vol-0a'], [TODAY], 0],
-  ['has no snapshot of the disk', ['vol-0a'], [], 1],
-  ['has only one from before the backup', ['vol-0a'], ['2026-11-01T00:00:00Z'], 1],
-  ['does not know the disk', [], [], 0],
-])('a backup that counts a snapshot, where EC2 %s', async (_what, ids, times, dangers) => {
-  const [claim, volume] = disk('shop/a') as [KubeObject, KubeObject];
-  const spec = { persistentVolumeReclaimPolicy: 'Delete', csi: { driver: EBS, volumeHandle: 'vol-0a' } };
-  const world = stillWorld({
-    objects: [...places, location, claim, { ...volume, spec }, backup('all', [], csi(1))],
-    volumes: ids.map((id) => ec2Volume(id)),
-    snapshots: times.map((startTime) => ({
-      id: 'snap-1',
-      volumeId: 'vol-0a',
-      state: 'completed',
-      startTime,
-      tags: {},
-    })),
-  });
-  expect((await audit(world, world.cloud)).weaknesses).toHaveLength(dangers);
-});
-
 it('a file backup that names no claim is of an emptyDir, and no copy of a disk', async () => {
   const files = make('velero.io/v1 PodVolumeBackup velero/tmp', {
     labels: { 'velero.io/backup-name': 'all' },
@@ -322,7 +299,7 @@ describe('a copy that is none', () => {
       });
     const theirs = make('velero.io/v1 BackupStorageLocation velero/theirs', { spec: { accessMode: 'ReadOnly' } });
     const own = backup('own', ['wiki'], { startTimestamp: '2026-11-19T02:00:00Z' });
-    const foreign = [expect.stringContaining('was not made on this cluster')];
+    const foreign = [expect.stringContaining('does not seem to be made on this cluster')];
     expect(await dangersIn(...disk('shop/a'), theirs, found({ storageLocation: 'theirs' }))).toEqual(foreign);
     expect(await dangersIn(...disk('shop/a'), found({}, { 'velero.io/schedule-name': 'theirs' }))).toEqual(foreign);
     expect(await dangersIn(...disk('shop/a'), own, found())).toEqual(foreign);

@@ -43,6 +43,9 @@ it.each([
   ["echo 'cleaning'; kubectl delete pvc old", true],
   ["echo 'kubectl delete pvc old' | sh", true],
   ['kubectl delete pvc --all --dry-run=server', false],
+  ['kubectl delete pvc --all --dry-run=client; kubectl delete pvc --all', true],
+  [`kubectl patch pv $old -p '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'`, true],
+  [`kubectl patch pv $old -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`, false],
 ])('a script: %s', async (script, isFound) => {
   const found = await idsFor('batch/v1 CronJob tools/clean', { image: 'kubectl', command: ['sh', '-c', script] });
   expect(found).toHaveLength(isFound ? 1 : 0);

@@ -39,7 +39,7 @@ it('JUnit: a finding fails, an accepted one is skipped, what was not seen is an 
     { name: 'deletion cache', skipped: { message: 'accepted' } },
     { name: 'webhook a/b', failure: { type: 'warning' } },
     { name: 'volumes: forbidden', error: {} },
-    { classname: 'token', name: 'tokens of all kinds: none' },
+    { classname: 'token', name: 'tokens of all kinds: none in what could be seen' },
   ]);
 });
 
@@ -64,6 +64,7 @@ it('Prometheus: one line for each finding that is not accepted, quotes escaped',
     'drctl_audit_finding{context="a\\"b",id="deletion shop",severity="data"} 1',
     'drctl_audit_finding{context="a\\"b",id="webhook a/b",severity="warning"} 1',
     'drctl_audit_unseen{context="a\\"b"} 1',
+    'drctl_audit_unseen_optional{context="a\\"b"} 0',
     'drctl_audit_timestamp_seconds{context="a\\"b"} 1700000000',
   ]);
 });
@@ -88,4 +89,14 @@ it('text: says first that it tells of one namespace, and counts what the others 
   const text = auditText({ ...found, weaknesses: [], accepted: [], unseen: [], only }, 400);
   expect(text).toMatch(/^Only wiki\. Nothing was found/);
   expect(text).toContain('Not shown: 1 danger and 0 warnings in other namespaces.');
+});
+
+it('each format names what only more rights would show, and none fails for it', () => {
+  const viewer = { ...found, weaknesses: [], unseen: [], extra: ['tokens: you may not list secrets'] };
+  const junit = auditJunit(viewer, true);
+  expect(junit).toContain('failures="0" errors="0" skipped="1"');
+  expect(junit).toContain('name="tokens: you may not list secrets"><skipped');
+  expect(junit).not.toContain(': none"');
+  expect(JSON.stringify(auditSarif(viewer))).toContain('Not seen: tokens: you may not list secrets');
+  expect(auditPrometheus(viewer, 0)).toContain('drctl_audit_unseen_optional{context="prod"} 1');
 });

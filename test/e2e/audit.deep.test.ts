@@ -70,6 +70,10 @@ test('from a kubeconfig alone: which contexts there are, what a deletion would d
   expect(blind.stdout).toContain('NOT SEEN');
 });
 
+test('--schedule refuses a namespace that Kubernetes would refuse', async () => {
+  assertCode(await place.run(['audit', '--schedule', '@daily', '--image', 'drctl', '--job-namespace', 'Bad_NS']), 2);
+});
+
 test.each(['0 25 * * *', 'daily'])('--schedule refuses %s, which is no time', async (time) => {
   assertCode(await place.run(['audit', '--schedule', time, '--image', 'drctl']), 2);
 });

@@ -4,6 +4,7 @@ import type { Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';
 import { isOfOnePod } from '../../inventory/work-claims.ts';
 import { counted } from '../../model/counted.ts';
+import { isBuiltInNamespace } from '../../model/kube-kinds.ts';
 import { quoted } from '../../model/quote.ts';
 import type { AuditRule } from '../rule.ts';
 import { writtenBackOf } from '../../inventory/deployed.ts';
@@ -33,12 +34,20 @@ export const deletions: AuditRule = {
           .filter((claim) => !keepsItsFolder(claim, seen.view));
         // the disk of one pod is not judged, so it must not look like one that survives
         const all = claims.filter((claim) => !isOfOnePod(claim.object));
-        return lost.length === 0 ? [] : weaknessOf(namespace, Math.max(all.length, lost.length), lost, seen);
+        return lost.length === 0 ? [] : weaknessOf(namespace, stakeOf(namespace, all, lost), lost, seen);
       },
     ),
 };
 
-function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen: Seen): Weakness[] {
+function stakeOf(namespace: string, claims: readonly Thing[], lost: readonly Thing[]): string {
+  const staying = claims.filter(({ object }) => object.metadata.deletionTimestamp === undefined);
+  const all = Math.max(staying.length, lost.length);
+  const what = isBuiltInNamespace(namespace) ? `the claims of namespace ${namespace}` : `namespace ${namespace}`;
+  const beside = staying.length < claims.length ? ', apart from what is being deleted already' : '';
+  return `Deleting ${what} would destroy ${all === 1 ? 'its only disk' : `${lost.length} of its ${all} disks`}${beside}.`;
+}
+
+function weaknessOf(namespace: string, stake: string, lost: readonly Thing[], seen: Seen): Weakness[] {
   const { isCopied, isSafe, text } = judged(lost, seen);
   const by = seen.accidents.flatMap((accident) => {
     const names = accident.deletes.filter((one) => one.isLost && one.namespace === namespace).map(({ name }) => name);
@@ -55,7 +64,7 @@ function weaknessOf(namespace: string, all: number, lost: readonly Thing[], seen
       id: `deletion ${namespace}`,
       namespace,
       severity: isCopied ? 'warning' : 'data',
-      text: `Deleting namespace ${namespace} would destroy ${all === 1 ? 'its only disk' : `${lost.length} of its ${all} disks`}. ${text}${guardText(namespace, seen)}`,
+      text: `${stake} ${text}${guardText(namespace, seen)}`,
       by,
       check: `kubectl get pv | grep ' ${namespace}/'${isSafe ? '' : showBackup(namespace, seen)}`,
       fix: [

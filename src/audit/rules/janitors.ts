@@ -114,6 +114,10 @@ const HOLDS_DATA = /^(?:ns|namespaces?|projects?|pvc?|persistentvolume(?:claim)?
 const TAKES_ALL =
   /\baws\b.*?\bec2\s+delete-(?:volume|snapshot)\b|\bhelm\s+(?:-\S+\s+(?:[^-\s]\S*\s+)??)*(?:uninstall|delete)\b/;
 
+/** A Released volume that gets policy Delete is deleted at once, with its disk. */
+const LETS_GO = /\b(?:kubectl|oc)\b.*?\bpatch\b.*?persistentVolumeReclaimPolicy\W+(?:value\W+)?Delete\b/;
+const DRY_RUN = /--dry-run(?!=(?:false|none))/;
+
 /** A question about rights, and flags with their values: none of them names what is deleted. */
 const NO_KIND =
   /\bauth\s+can-i\s+\S+|(?<=\s)(?:-l|--selector|--field-selector|--context|--timeout|--grace-period)\s+\S+/g;
@@ -132,11 +136,14 @@ function deletesData(script: string): boolean {
   let listed = '';
   return commands.some((command) => {
     listed = LISTS.exec(command)?.[1] ?? listed;
+    if (DRY_RUN.test(command)) return false;
     const named = DELETES.exec(command);
     // where it names no kind, it deletes what was listed before: by a pipe, or in a variable
     const what = named && (/^[a-z]/i.test(named[1] ?? '') ? named[1] : listed);
     return (
-      TAKES_ALL.test(command) || (what ?? '').split(',').some((one) => HOLDS_DATA.test(one.split(/[./]/)[0] ?? ''))
+      TAKES_ALL.test(command) ||
+      LETS_GO.test(command) ||
+      (what ?? '').split(',').some((one) => HOLDS_DATA.test(one.split(/[./]/)[0] ?? ''))
     );
   });
 }
@@ -157,8 +164,8 @@ function isCleaner(object: KubeObject): boolean {
   const pod = object.kind === 'Pod' ? [] : [...job, 'template', 'spec'];
   return listAt(object, 'spec', ...pod, 'containers').some((container) => {
     const words = [...commandOf(container), ...textsAt(container, 'args')].join(' ').replace(WHERE, '');
-    if (/--dry-run(?!=(?:false|none))/.test(words)) return false;
-    if (/\bdelete\b/.test(words) || TAKES_ALL.test(words)) return deletesData(words);
+    if (/\bdelete\b/.test(words) || TAKES_ALL.test(words) || LETS_GO.test(words)) return deletesData(words);
+    if (DRY_RUN.test(words)) return false;
     const only = /--include-resources[= ](\S+)/.exec(words)?.[1];
     return CLEANERS.test(textAt(container, 'image') ?? '') && (only === undefined || only === 'all' || only.split(',').some((one) => HOLDS_DATA.test(one))); // prettier-ignore
   });

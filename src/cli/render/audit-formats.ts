@@ -8,7 +8,7 @@ const textOf = (one: Weakness): string =>
 const ruleOf = ({ id }: Weakness): string => id.split(' ')[0] ?? id;
 
 /** SARIF 2.1.0 (OASIS). A finding of a cluster stands in no file: its place is its id. */
-export function auditSarif({ weaknesses, accepted, rules, unseen, context }: AuditedCluster): unknown {
+export function auditSarif({ weaknesses, accepted, rules, unseen, extra, context }: AuditedCluster): unknown {
   const results = weaknesses.map((one) => ({
     ruleId: ruleOf(one),
     level: one.severity === 'data' ? 'error' : 'warning',
@@ -32,7 +32,10 @@ export function auditSarif({ weaknesses, accepted, rules, unseen, context }: Aud
         invocations: [
           {
             executionSuccessful: unseen.length === 0,
-            toolExecutionNotifications: unseen.map((text) => ({ level: 'error', message: { text } })),
+            toolExecutionNotifications: [
+              ...unseen.map((text) => ({ level: 'error', message: { text } })),
+              ...extra.map((text) => ({ level: 'warning', message: { text: `Not seen: ${text}` } })),
+            ],
           },
         ],
         results,
@@ -43,9 +46,11 @@ export function auditSarif({ weaknesses, accepted, rules, unseen, context }: Aud
 
 /**
  * As CI servers read it, and as the exit code has it: a danger fails, and with `strict` a warning. Other findings are skipped. What could not be
- * looked at is an error, and a rule that found nothing passes.
+ * looked at is an error, or skipped where only some people may read it. A rule that found nothing passes.
  */
-export function auditJunit({ weaknesses, accepted, rules, unseen, context }: AuditedCluster, strict: boolean): string {
+export function auditJunit(found: AuditedCluster, strict: boolean): string {
+  const { weaknesses, accepted, rules, unseen, extra, context } = found;
+  const none = unseen.length + extra.length > 0 ? 'none in what could be seen' : 'none';
   const failing = weaknesses.filter(({ id, severity }) => !accepted.includes(id) && (strict || severity === 'data'));
   const cases = [
     ...weaknesses.map((one) => {
@@ -57,11 +62,12 @@ export function auditJunit({ weaknesses, accepted, rules, unseen, context }: Aud
     ...unseen.map(
       (text) => `<testcase classname="unseen" name="${xml(text)}"><error message="${xml(text)}"/></testcase>`,
     ),
+    ...extra.map((text) => `<testcase classname="unseen" name="${xml(text)}"><skipped message="not seen"/></testcase>`),
     ...rules
       .filter(({ name }) => !weaknesses.some((one) => ruleOf(one) === name))
-      .map(({ name, finds }) => `<testcase classname="${name}" name="${xml(finds)}: none"/>`),
+      .map(({ name, finds }) => `<testcase classname="${name}" name="${xml(finds)}: ${none}"/>`),
   ];
-  const counts = `tests="${cases.length}" failures="${failing.length}" errors="${unseen.length}" skipped="${weaknesses.length - failing.length}"`;
+  const counts = `tests="${cases.length}" failures="${failing.length}" errors="${unseen.length}" skipped="${weaknesses.length - failing.length + extra.length}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
@@ -81,7 +87,7 @@ function xml(text: string): string {
 }
 
 /** Prometheus' text format, for a textfile collector or a push gateway. `now` in milliseconds. */
-export function auditPrometheus({ weaknesses, accepted, unseen, context }: AuditedCluster, now: number): string {
+export function auditPrometheus({ weaknesses, accepted, unseen, extra, context }: AuditedCluster, now: number): string {
   const cluster = `context="${label(context)}"`;
   return [
     '# HELP drctl_audit_finding 1 for each finding of drctl audit that nobody has accepted.',
@@ -92,6 +98,9 @@ export function auditPrometheus({ weaknesses, accepted, unseen, context }: Audit
     '# HELP drctl_audit_unseen How many things could not be looked at.',
     '# TYPE drctl_audit_unseen gauge',
     `drctl_audit_unseen{${cluster}} ${unseen.length}`,
+    '# HELP drctl_audit_unseen_optional How many more things need rights or access that the audit can pass without.',
+    '# TYPE drctl_audit_unseen_optional gauge',
+    `drctl_audit_unseen_optional{${cluster}} ${extra.length}`,
     '# HELP drctl_audit_timestamp_seconds When the cluster was looked at.',
     '# TYPE drctl_audit_timestamp_seconds gauge',
     `drctl_audit_timestamp_seconds{${cluster}} ${Math.floor(now / 1_000)}`,

@@ -48,16 +48,18 @@ function youngText(young: readonly string[]): string {
   return `No copy is known of ${counted(young.length, 'disk')} whose claim is younger than the newest backup: ${names}. Wait for the next backup before you delete anything there.`;
 }
 
-function summaryOf(open: readonly Weakness[], { unseen, accepted, young }: AuditedCluster): string {
+function summaryOf(open: readonly Weakness[], { unseen, extra, accepted, young, looked }: AuditedCluster): string {
   const data = open.filter(({ severity }) => severity === 'data').length;
   if (data > 0)
     return `${counted(data, 'danger')}: data could be lost of which no copy of the last 24 hours is known here.`;
   if (open.length > 0)
     return `${unseen.length > 0 ? 'NOT ALL WAS SEEN: there may be dangers. None was found in the rest' : 'No danger was found'}. ${counted(open.length, 'warning')}:`;
   if (accepted.length > 0) return `Nothing was found but what is accepted: ${accepted.join(', ')}.`;
-  return unseen.length > 0
-    ? 'Nothing was found in what could be seen.'
-    : `Nothing was found: each ${young.length > 0 ? 'other ' : ''}disk outlives its claim, or a backup of the last 24 hours says that it has a copy. No backup was restored to prove that, and a disk that outlives its claim may have no backup.`;
+  if (unseen.length > 0) return 'Nothing was found in what could be seen.';
+  const nothing = `Nothing was found${extra.length > 0 ? ' in what could be seen' : ''}`;
+  return looked.claims === 0
+    ? `${nothing}. There is no claim, so no disk was judged.`
+    : `${nothing}: each ${young.length > 0 ? 'other ' : ''}disk outlives its claim, or a backup of the last 24 hours says that it has a copy. No backup was restored to prove that, and a disk that outlives its claim may have no backup.`;
 }
 
 const wordOf = ({ severity }: Weakness): string => (severity === 'data' ? 'DANGER ' : 'WARNING');
