@@ -2,11 +2,11 @@ import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, CASCADING } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
-import { filledWith, generatedByAll, type Parameters, type Searched } from './generators.ts';
+import { filledWith, generatedByAll, hasNoFunction, MEMBER, type Parameters, type Searched } from './generators.ts';
 import type { Manifest } from './manifest.ts';
 import { mergedWith } from './merge.ts';
 import { parseText } from './parse.ts';
-import { isTrue, textOf } from './spelled.ts';
+import { isTrue, mapOf, textOf } from './spelled.ts';
 
 export interface MadeApplications {
   readonly applications: readonly Manifest[];
@@ -31,10 +31,16 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
     })),
   );
   const kinds = [...new Set(generated.flatMap((one) => one.notSeen))];
-  const named = applications.map(({ value, isOneOfMany, computed, parameters }, index) => ({
-    ...applicationOf(set, value, index, isOneOfMany),
-    ...(computed !== undefined && { computedFrom: namedIn(`${computed} ${patch}`, parameters) }),
-  }));
+  const named = applications.map(({ value, isOneOfMany, computed, parameters }, index): Manifest => {
+    const one = applicationOf(set, value, index, isOneOfMany);
+    const member = memberOf(one, template, parameters);
+    const open = [...(computed === undefined ? [] : [computed]), ...(hasNoFunction(one.name) ? [] : [one.name])];
+    return {
+      ...one,
+      ...(member !== undefined && { member }),
+      ...(open.length > 0 && { computedFrom: namedIn(`${open.join(' ')} ${patch}`, parameters) }),
+    };
+  });
   const open = named.find((one) => one.name.includes('{{'));
   const because =
     kinds.length > 0
@@ -51,6 +57,14 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
       notSeen: `ApplicationSet ${set.name} computes ${computed}, and drctl runs no functions of templates`,
     }),
   };
+}
+
+/** See `Manifest.member`. */
+function memberOf(one: Manifest, template: JsonObject, parameters: Parameters): string | undefined {
+  const { server } = applicationTargetOf(one.deploys ?? {}).destination;
+  return MEMBER in parameters && hasNoFunction(`${one.name} ${server}`)
+    ? JSON.stringify([one.madeBy, mapOf(template['metadata'])['name'], parameters[MEMBER]])
+    : undefined;
 }
 
 /** The parameters that a text names, as one text. */

@@ -83,6 +83,8 @@ export function ownerOf(one: Manifest): Owner {
     cascades,
     ...(syncOptionsIn(one).includes('Force=true') && { forces: true }),
     server: serverOf(destination.server, one),
+    ...(one.member !== undefined &&
+      destination.server.includes('{{') && { sharedServer: `${destination.server} ${one.member}` }),
     home: homeOf(one),
     ...(destination.namespace !== '' && { destination: destination.namespace }),
     ...(isManaged(one.owner) && { parent: one.owner.label }),

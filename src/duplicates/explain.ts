@@ -164,7 +164,9 @@ function isOneManifest({ manifests }: Collision): boolean {
 }
 
 function isPerhapsOnce(collision: Collision): boolean {
-  return isOfOneSet(collision) && collision.manifests.every((one) => one.isOneOfMany);
+  const members = new Set(collision.manifests.map(({ member }) => member));
+  const isOfOneMember = members.size === 1 && !members.has(undefined);
+  return isOfOneSet(collision) && !isOfOneMember && collision.manifests.every((one) => one.isOneOfMany);
 }
 
 function isApplication({ group, kind }: Collision): boolean {

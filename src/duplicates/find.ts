@@ -48,14 +48,23 @@ interface Member {
 function sharedNames(manifests: readonly Manifest[], surroundings: Surroundings): Member[][] {
   const byName = new Map<string, Member[]>();
   for (const manifest of manifests) {
-    const { place, namespace } = identityOf(manifest, surroundings);
-    if (!hasPlainName({ name: manifest.name, namespace })) continue;
-    const key = [place, manifest.group, manifest.kind, manifest.name].join('\0');
+    const { place, namespace } = identityOf(onSharedServer(manifest), surroundings);
+    const member = hasPlainName({ name: manifest.name, namespace }) ? '' : manifest.member;
+    if (member === undefined) continue;
+    const key = [place, manifest.group, manifest.kind, manifest.name, member].join('\0');
     const members = byName.get(key);
     if (members) members.push({ manifest, place, namespace });
     else byName.set(key, [{ manifest, place, namespace }]);
   }
   return [...byName.values()].filter((members) => members.length > 1);
+}
+
+/** One whose path stands for several folders reads another one in each cluster. */
+function onSharedServer(one: Manifest): Manifest {
+  const { owner } = one;
+  return owner?.sharedServer === undefined || owner.oneOf
+    ? one
+    : { ...one, owner: { ...owner, server: owner.sharedServer } };
 }
 
 function collisionsAmong(members: readonly Member[], variants: Variants): Collision[] {

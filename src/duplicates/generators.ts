@@ -27,6 +27,9 @@ export interface Searched {
 
 const MOST_PARAMETERS = 10_000;
 
+/** A parameter that no template can name. Sets of parameters with the same value are for the same member of a list that is not in the input. */
+export const MEMBER = ' member';
+
 /** The generators of one set. Where one finds files in a repository, that is this repository: another one that finds none there is empty. */
 export function generatedByAll(
   generators: readonly Json[],
@@ -65,7 +68,7 @@ function generatedBy(generator: Json, searched: Searched): Generated {
   if (!known) {
     const kind = Object.keys(generator).find((key) => key !== 'selector' && key !== 'template') ?? 'unknown';
     return {
-      parameters: [{ ...ownValues(generator[kind]), ...unfoundPath(mapOf(generator['git'])) }],
+      parameters: [{ ...ownValues(generator[kind]), ...unfoundPath(mapOf(generator['git'])), [MEMBER]: [generator] }],
       notSeen: [kind],
     };
   }
@@ -178,10 +181,16 @@ function product(generators: readonly Json[], searched: Searched): Generated {
   const notSeen = new Set(outer.notSeen);
   const parameters: Parameters[] = [];
   for (const one of outer.parameters) {
-    const inner = generatedBy(filledWith(second, one), searched);
+    const filled = filledWith(second, one);
+    const inner = generatedBy(filled, searched);
     for (const kind of inner.notSeen) notSeen.add(kind);
-    for (const other of inner.parameters)
-      if (parameters.length < MOST_PARAMETERS) parameters.push({ ...one, ...other });
+    // what `apps/{{name}}/*` finds may be for any member
+    const isOfAny =
+      MEMBER in one && JSON.stringify(filled, (key, value: Json) => (key === 'values' ? '' : value)).includes('{{');
+    for (const other of inner.parameters.slice(0, MOST_PARAMETERS - parameters.length)) {
+      const member = [one[MEMBER] ?? [], isOfAny ? other : (other[MEMBER] ?? [])].flat();
+      parameters.push({ ...one, ...other, ...(member.length > 0 && { [MEMBER]: member }) });
+    }
   }
   return { parameters, notSeen: [...notSeen] };
 }
@@ -194,7 +203,9 @@ function merged(generators: readonly Json[], keys: readonly string[], searched: 
   const changes = others.map((other) => new Map(other.parameters.toReversed().map((one) => [keyOf(one), one])));
   // of a list that is not in the input, the members are known that the others name
   const named = base?.notSeen.length ? others.flatMap((other) => other.parameters) : [];
-  const members = [...new Map(named.map((one) => [keyOf(one), { ...base?.parameters[0], ...one }])).values()];
+  const members = [
+    ...new Map(named.map((one) => [keyOf(one), { ...base?.parameters[0], ...one, [MEMBER]: [keyOf(one)] }])).values(),
+  ];
   const parameters = [...(base?.parameters ?? []), ...members.filter((one) => keyOf(one) !== keyOf({}))].map((one) =>
     changes.reduce((sum, change) => ({ ...sum, ...change.get(keyOf(one)) }), one),
   );
@@ -202,6 +213,11 @@ function merged(generators: readonly Json[], keys: readonly string[], searched: 
 }
 
 const EXPRESSION = /\{\{-?\s*(?:index\s+\.?([\w.]+)\s+"?([\w-]+)"?|\.?([\w.[\]-]+))\s*-?\}\}/g;
+
+/** Whether a text needs nothing but plain parameters. */
+export function hasNoFunction(text: string): boolean {
+  return !text.replaceAll(EXPRESSION, '').includes('{{');
+}
 
 /** A template with the parameters in it; an expression that is not a plain parameter stays as it is. */
 export function filledWith(template: Json, parameters: Parameters): Json {

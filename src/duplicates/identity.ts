@@ -98,7 +98,8 @@ export function homeOf({ file, owner }: Pick<Manifest, 'file' | 'owner'>): strin
 
 /** As a person knows the cluster of an owner: its folder, or its destination. Empty where the input tells of one cluster only. */
 export function clusterNameOf({ owner }: Manifest): string {
-  return owner?.home || (owner?.oneOf ?? owner)?.server || owner?.cluster || '';
+  const { server, sharedServer } = owner?.oneOf ?? owner ?? {};
+  return owner?.home || (sharedServer === undefined ? server : 'clusters of its set') || owner?.cluster || '';
 }
 
 export function homeFolder(file: string): string {

@@ -95,6 +95,11 @@ export interface Manifest extends TextSource {
   readonly isNamedByValues?: true;
   /** Made once for each cluster or folder of a list that is not in the input: maybe more than once. */
   readonly isOneOfMany?: true;
+  /**
+   * Of such an Application: its set, the template of its name, and the member of that list. Among those with the same value, `{{name}}-shop` is
+   * one name and `{{server}}` one cluster. Only compared.
+   */
+  readonly member?: string;
 }
 
 /** A ConfigMap of `postBuild.substituteFrom`. It lives in the namespace of its Kustomization. */
@@ -108,6 +113,8 @@ export type Patch = (one: Manifest) => Manifest | undefined;
 
 /** Puts objects into a cluster and takes them out again. The objects of one owner have the same `Owner`. */
 export interface Owner {
+  /** Owners with the same value deploy to one cluster, though its address is not known (`Manifest.member`). */
+  readonly sharedServer?: string;
   /** `Application argocd/shop`, `kustomization overlays/prod`. */
   readonly label: string;
   readonly tool: 'argocd' | 'flux' | 'kustomize';

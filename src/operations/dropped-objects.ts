@@ -116,8 +116,9 @@ export function inSameSync(gone: readonly Manifest[], dropping: readonly Leaving
 export function droppedBySet(before: Scan, after: Scan): Leaving[] {
   const sets = new Set(after.manifests.filter(isSet).map((one) => `${one.file} ${labelOf(one)}`));
   const made = new Set(after.manifests.filter(isOfSet).map((one) => `${one.file} ${one.madeBy} ${one.name}`));
+  const members = new Set(after.manifests.flatMap(({ member }) => member ?? []));
   return before.manifests
-    .filter((one) => isOfSet(one) && hasPlainName(one) && !isPutAway(one))
+    .filter((one) => isOfSet(one) && (hasPlainName(one) || members.has(one.member ?? '')) && !isPutAway(one))
     .filter((one) => sets.has(`${one.file} ${one.madeBy}`) && !made.has(`${one.file} ${one.madeBy} ${one.name}`))
     .map((manifest) => ({ manifest, because: `${manifest.madeBy} of ${manifest.file} no longer makes it` }));
 }

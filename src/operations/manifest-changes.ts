@@ -219,7 +219,7 @@ async function judgedChanges(
         ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
         ...remade.pruned,
         ...leaving
-          .filter(({ manifest }) => !told.has(manifest) && hasPlainName(manifest))
+          .filter(({ manifest }) => !told.has(manifest) && (hasPlainName(manifest) || manifest.member !== undefined))
           .map((one) =>
             prunedOf(one.manifest, values.get(one.manifest), `${one.because}${orChart}`, one.isOwnerDeleted),
           ),

@@ -6,7 +6,7 @@ import { homeFolder, homeOf } from '../duplicates/identity.ts';
 import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { KEY_TWICE } from '../duplicates/parse.ts';
 import { readFrom } from '../duplicates/place.ts';
-import { guardOf, prunableAmong } from '../duplicates/prune.ts';
+import { guardOf, isOfSet, prunableAmong } from '../duplicates/prune.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import { NOTHING, type Scan } from './scan-manifests.ts';
 
@@ -94,7 +94,8 @@ export function brokenAmong(gone: readonly Manifest[], before: Scan, after: Scan
 async function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manifest[]): Promise<Deployment[]> {
   const there = new Set(live.map(labelOf));
   const isPrunable = prunableAmong(before.manifests);
-  const stays = (one: Manifest): boolean => !isPrunable(one) || guardOf(one.deploys, one.owner) !== undefined;
+  const stays = (one: Manifest): boolean =>
+    (!isPrunable(one) && !isOfSet(one)) || guardOf(one.deploys, one.owner) !== undefined;
   const left = before.manifests
     .filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)))
     .filter((one) => !there.has(labelOf(one)) && stays(one));

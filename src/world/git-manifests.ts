@@ -46,7 +46,7 @@ export async function manifestsAt(revision: string, paths: readonly string[]): P
       return Promise.resolve(key === undefined ? undefined : { shown, key });
     },
     hasFolder: (path) => {
-      const folder = resolve(here, path).split(sep).join('/');
+      const folder = withoutLinks(resolve(here, path).split(sep).join('/'), leadsTo);
       return Promise.resolve(tree.some((file) => isWithin(`${top}/${file.path}`, folder)));
     },
     repository: repositoryAround,

@@ -82,10 +82,10 @@ describe('Applications that an ApplicationSet makes', () => {
     },
   );
 
-  it('one name for two known elements of each unknown one is possible', async () => {
+  it('one name for two known elements of each unknown one is a duplicate', async () => {
     const both = `{matrix: {generators: [{clusters: {}}, ${list('blue', 'green')}]}}`;
     expect(await findingsOf({ 's.yaml': set('s', both, { name: 'gateway' }) })).toEqual([
-      'possible Application argocd/gateway: s.yaml:1 s.yaml:1',
+      'duplicate Application argocd/gateway: s.yaml:1 s.yaml:1',
     ]);
   });
 

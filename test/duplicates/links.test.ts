@@ -50,3 +50,8 @@ it.each([
   const { changes } = await reportIn(root, { changedSince: 'HEAD' });
   expect(changes?.pruned.map(({ manifest: { kind } }) => kind)).toEqual(['PersistentVolumeClaim']);
 });
+
+it('a path through a link is there in a commit as it is on the disk', async () => {
+  const files = { 'own.yaml': application('shop', 'prod/shop'), 'v1/shop/claim.yaml': base['base/claim.yaml'] };
+  expect((await reportIn(linked(files, 'prod', 'v1'), { changedSince: 'HEAD' })).changes?.mended).toEqual([]);
+});
