@@ -63,7 +63,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
 function memberOf(one: Manifest, template: JsonObject, parameters: Parameters): string | undefined {
   const { server } = applicationTargetOf(one.deploys ?? {}).destination;
   return MEMBER in parameters && hasNoFunction(`${one.name} ${server}`)
-    ? JSON.stringify([one.madeBy, mapOf(template['metadata'])['name'], parameters[MEMBER]])
+    ? JSON.stringify([one.file, one.madeBy, mapOf(template['metadata'])['name'], parameters[MEMBER]])
     : undefined;
 }
 

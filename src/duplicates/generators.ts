@@ -189,7 +189,13 @@ function product(generators: readonly Json[], searched: Searched): Generated {
       MEMBER in one && JSON.stringify(filled, (key, value: Json) => (key === 'values' ? '' : value)).includes('{{');
     for (const other of inner.parameters.slice(0, MOST_PARAMETERS - parameters.length)) {
       const member = [one[MEMBER] ?? [], isOfAny ? other : (other[MEMBER] ?? [])].flat();
-      parameters.push({ ...one, ...other, ...(member.length > 0 && { [MEMBER]: member }) });
+      const values = { ...mapOf(one['values']), ...mapOf(other['values']) };
+      parameters.push({
+        ...one,
+        ...other,
+        ...(Object.keys(values).length > 0 && { values }),
+        ...(member.length > 0 && { [MEMBER]: member }),
+      });
     }
   }
   return { parameters, notSeen: [...notSeen] };

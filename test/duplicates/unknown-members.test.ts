@@ -76,3 +76,9 @@ it.each([
   const files = { 'apps/dev/db/claim.yaml': claim(), 'apps/prod/db/claim.yaml': claim() };
   expect(await findingsOf({ ...set(generators), ...files })).toEqual([]);
 });
+
+it('both sides of a matrix give their values', async () => {
+  const values = (key: string): string => `{list: {elements: [{values: {${key}: a}}, {values: {${key}: b}}]}}`;
+  const generator = matrix(CLUSTERS, matrix(values('zone'), values('tier')));
+  expect(await findingsOf(set(generator, '{{name}}-{{values.zone}}-{{values.tier}}'))).toEqual([]);
+});
