@@ -68,3 +68,30 @@ describe('an Argo CD Application that syncs', () => {
     expect(after(world, patching(project, { spec: { description: 'shops' } }))).toEqual([]);
   });
 });
+
+describe('a sync that is ended', () => {
+  const waitingFor = (kind: string, name: string, hookPhase = 'Running', more: JsonObject = {}) => {
+    const resources = [listed(kind, name, { hookType: 'PreSync', hookPhase, ...more })];
+    return {
+      ...application({ resources: [] }),
+      status: { operationState: { phase: 'Running', syncResult: { resources } } },
+    };
+  };
+  const ending = { status: { operationState: { phase: 'Terminating' } } };
+
+  test('deletes the hooks that still run, with what they own', () => {
+    const set = make('apps/v1 StatefulSet shop/db');
+    const app = waitingFor('StatefulSet', 'db', 'Running', { group: 'apps' });
+    expect(after([app, set, ...claimed('uploads', 'Delete', { owners: [set] })], patching(app, ending))).toEqual([
+      ...LOST,
+      'StatefulSet shop/db: none',
+    ]);
+    const job = waitingFor('Job', 'migrate', 'Running', { group: 'batch' });
+    expect(after([job], patching(job, ending))).toEqual(['Job shop/migrate: none']);
+  });
+
+  test('leaves those that have ended', () => {
+    const app = waitingFor('PersistentVolumeClaim', 'uploads', 'Succeeded');
+    expect(after([app, ...claimed('uploads', 'Delete')], patching(app, ending))).toEqual([]);
+  });
+});

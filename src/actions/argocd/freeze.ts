@@ -23,6 +23,7 @@ import {
 } from './changes.ts';
 import { clusterLabelOf } from './clusters.ts';
 import { argoMarkOf } from './parents.ts';
+import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
   fluxLeft,
@@ -171,9 +172,10 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   if (wanted.length === 0)
     return {
       effect: 'satisfied',
-      because: `${applications.length} Applications do nothing by themselves`,
+      because: `${applications.length} Applications ${applications.some(isLeftRunning) ? 'begin no sync' : 'do nothing'} by themselves`,
       ...syncsMeanwhile(applications),
       ...mindOf(
+        syncsLeft(applications),
         strangersLeft(elsewhere).mind,
         operatedAgain(survey.sets?.frozen === undefined ? [] : [survey.sets]),
         fluxLeft(survey, situation),
@@ -208,7 +210,8 @@ function waitingItem(item: Item, above: string): Item {
 /** One question at a time: a yes to stop a controller says nothing about which cluster this is. */
 function doubtsOf(survey: ArgoSurvey, shared: Doubt | undefined, situation: Situation): Doubt[] {
   const controllers = [...(shared ? [shared] : []), ...rivalDoubts(survey, situation)];
-  return controllers.length > 0 ? controllers : whichCluster(survey.undecided, situation);
+  const all = [controllers, whichCluster(survey.undecided, situation), hookDoubts(survey.applications, situation)];
+  return all.find(({ length }) => length > 0) ?? [];
 }
 
 /** An Argo CD that runs and has no Application at all deploys nothing; any other answer may be a look at the wrong place. */
@@ -276,7 +279,7 @@ function applicationItem(
   const changes = [
     ...urgent,
     ...(one.acts ? [takeAutomation(one, situation)] : []),
-    ...(isRunning(one) ? [endOperation(one, endpoint)] : []),
+    ...(isRunning(one) && !isLeftRunning(one) ? [endOperation(one, endpoint)] : []),
     ...(isQueued(one) && !controllerRuns ? [dropOperation(one, endpoint)] : []),
   ];
   if (changes.length > 0)
@@ -307,7 +310,7 @@ function isQueued({ hasOperation, phase }: ApplicationFacts): boolean {
 }
 
 function waitFor(one: ApplicationFacts): string | undefined {
-  if (one.hasOperation) {
+  if (one.hasOperation && !isLeftRunning(one)) {
     const window = one.message?.includes('sync window') === true;
     const never = window
       ? '; a sync window holds it, and before 3.5 Argo CD never ends such a one: open the window'

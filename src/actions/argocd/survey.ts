@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
@@ -67,6 +68,8 @@ export interface ApplicationFacts {
   readonly operation?: JsonObject;
   readonly phase?: string;
   readonly message?: string;
+  /** `StatefulSet shop/db`: hooks that its sync waits for, and that are no tasks. Argo CD deletes them if the sync is ended. */
+  readonly servingHooks: readonly string[];
   /** Who has asked for a sync since it was frozen, and when. */
   readonly syncedBy?: string;
   readonly terminating: boolean;
@@ -288,6 +291,7 @@ function factsOf(
     ...(isJsonObject(operation) && { operation }),
     ...(phase !== undefined && { phase }),
     ...(message !== undefined && { message }),
+    servingHooks: servingHooksOf(object),
     ...syncSinceFreeze(object),
     terminating: metadata.deletionTimestamp !== undefined,
     finalizers,
@@ -316,6 +320,15 @@ function factsOf(
 function isInTheWay(operation: unknown): boolean {
   const isOwn = textAt(operation, 'initiatedBy', 'username') === OPERATOR;
   return isJsonObject(operation) && (!isOwn || fieldOf(operation, 'sync', 'prune') === true);
+}
+
+function servingHooksOf(application: KubeObject): string[] {
+  return runningHooksOf(application)
+    .filter((one) => !isTask(textAt(one, 'kind')))
+    .map(
+      (one) =>
+        `${textAt(one, 'kind') ?? ''} ${[textAt(one, 'namespace'), textAt(one, 'name')].filter(Boolean).join('/')}`,
+    );
 }
 
 /** With it, the deletion of an Application deletes its objects, or runs hooks that may. */

@@ -9,6 +9,7 @@ import { appliesAll, isCompared, isComparedOfLate, syncs, writesIgnored } from '
 import { mayStart, startsArgocd } from './started.ts';
 import {
   goesByLabel,
+  hooksRunningFor,
   isKept,
   managedBy,
   mayTakeAlong,
@@ -165,7 +166,18 @@ function deleted(application: Thing, view: ClusterView): Reaction[] {
 
 /** All of them: a lesser consequence must not hide a loss. */
 function writtenTo({ was }: ObjectEvent, is: Thing, view: ClusterView): Reaction[] {
-  return [replacedByForce, confirmed, prunedAfter, prunedBelow, healed, exposed].flatMap((one) => one(was, is, view));
+  return [replacedByForce, confirmed, prunedAfter, prunedBelow, healed, exposed, ended].flatMap((one) =>
+    one(was, is, view),
+  );
+}
+
+/** A sync that is ended leaves no hook running (fact 54). */
+function ended(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
+  const isEnding = ({ object }: Thing): boolean =>
+    textAt(object, 'status', 'operationState', 'phase') === 'Terminating';
+  if (!was || isEnding(was) || !isEnding(is)) return [];
+  const through = `it is a hook that still runs, and ${nameOf(is)} deletes it when its sync is ended`;
+  return hooksRunningFor(was, view).map((one) => reactionOf(one, through));
 }
 
 function exposed(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {

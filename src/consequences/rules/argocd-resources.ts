@@ -1,6 +1,7 @@
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { applicationOf } from '../../inventory/deployed.ts';
+import { runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { isData, keyOf, type Thing } from '../thing.ts';
@@ -47,6 +48,16 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
       found.set(keyOf(thing), { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: true });
   }
   return [...found.values()];
+}
+
+/** The hooks that its sync waits for. One of which nothing follows here is not in the view, and is given by its name alone. */
+export function hooksRunningFor(application: Thing, view: ClusterView): Managed[] {
+  return runningHooksOf(application.object).map((one) => {
+    const thing: Thing = { endpoint: application.endpoint, object: namedIn(one) };
+    return (
+      listed(one, application, view) ?? { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: true }
+    );
+  });
 }
 
 /** Whether Argo CD takes whatever bears the name of an Application as a label, a Helm release too. */

@@ -3,7 +3,7 @@ import { argocdFreeze } from '../../../src/actions/argocd/freeze.ts';
 import type { Planned } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { itemsOf, planIn } from '../planning.ts';
-import { ALL, app, controller, EAST, Hub, of, SETS } from './hub.ts';
+import { ALL, app, controller, EAST, guardsOf, Hub, of, overriding, SETS } from './hub.ts';
 
 const marked = (one: KubeObject, more: object): KubeObject => ({ ...one, metadata: { ...one.metadata, ...more } });
 const noteOf = (planned: Planned): string => ('mind' in planned && planned.mind) || '';
@@ -81,4 +81,29 @@ it('names the resource of an operator that owns the ApplicationSet controller', 
   const hub = new Hub(marked(controller(SETS, 'Deployment'), { ownerReferences }), app('shop', { set: 'apps' }));
   expect(noteOf(await hub.plan('freeze', ALL, of('east', {}, true)))).toContain('belongs to ArgoCD main');
   expect(noteOf(await hub.carryOut('freeze', ALL, of('east', {}, true)))).toContain('belongs to ArgoCD main');
+});
+
+const hanging = (kind: string): KubeObject => {
+  const resources = [{ kind, namespace: 'billing', name: 'db', hookType: 'PreSync', hookPhase: 'Running' }];
+  const status = { operationState: { phase: 'Running', syncResult: { resources } } };
+  return { ...app('billing', { server: EAST, status }), operation: { sync: {} } };
+};
+
+it.each(['StatefulSet', 'Deployment', 'PersistentVolumeClaim', 'Cluster'])(
+  'does not end a sync that waits for a %s: it stops all the rest, and then asks',
+  async (kind) => {
+    const hub = new Hub(hanging(kind), app('shop', { server: EAST }));
+    const blocked = await hub.carryOut('freeze', ALL, of('east'));
+    expect(hub.acting).toEqual([]);
+    expect(guardsOf(blocked)).toMatchObject([{ name: 'running-sync', object: 'billing' }]);
+    const passed = await hub.carryOut('freeze', ALL, of('east', overriding(blocked, 'running-sync:billing')));
+    expect(passed.effect).toBe('satisfied');
+    expect(noteOf(passed)).toContain('A sync of Application billing still runs');
+    expect(hub.find('billing')).toMatchObject({ status: { operationState: { phase: 'Running' } } });
+  },
+);
+
+it('ends a sync that waits for a Job', async () => {
+  const planned = await new Hub(hanging('Job')).plan('freeze', ALL, of('east'));
+  expect(JSON.stringify(itemsOf(planned))).toContain('Terminating');
 });
