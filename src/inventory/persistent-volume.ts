@@ -39,6 +39,8 @@ export interface PvFacts {
   readonly claimMarks?: ClaimMarks;
   /** The claim, with its namespace, from which `from` of `pv/rebind` has taken it. */
   readonly movedFrom?: string;
+  /** The backup out of which Velero has made it, as its label says. */
+  readonly restoredFrom?: string;
   /** What the annotation of that name says, where it is there. */
   readonly boundByController?: string;
   /** Its manifest does not say Retain, or nobody can tell, and somebody applies it again. */
@@ -80,6 +82,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
   const optional = {
     ...source,
     movedFrom: pv.metadata.annotations?.[MOVED_FROM],
+    restoredFrom: pv.metadata.labels?.['velero.io/backup-name'],
     unsaidZone: isEbs(source.driver ?? '') ? unsaidZoneIn(pv) : undefined,
     zone: zoneOf(pv),
     node: affinityOf(pv, [HOST_KEY]),

@@ -45,6 +45,11 @@ export function ec2VolumeIdOf(handle: string | undefined): string | undefined {
 const FOLDERS =
   /(?:^|[./-])(?:nfs|efs|fsx|s3|smb|file|filestore|hostPath|azureFile|cephfs|glusterfs|quobyte|juicefs|nasplugin|ossplugin)(?:$|[./-])/;
 
+/** Whether volumes of this driver are folders of a server or of a node. */
+export function isFolder(driver: string | undefined): boolean {
+  return isOfNode(driver) || FOLDERS.test(driver ?? '');
+}
+
 /** Whether one volume takes one PersistentVolume, as a disk does: two writers on it destroy its file system. */
 export function isDisk({
   driver,

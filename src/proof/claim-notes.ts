@@ -4,7 +4,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
-import { diskOf, type Indexed, isSince, isYoung } from './ground.ts';
+import { diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 
 /** What to know of claims that are as they should be: nothing here keeps a run from being called recovered. */
 export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
@@ -62,10 +62,11 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
 
 /** How old the data is on volumes that somebody has made from snapshots or backups since the disaster. */
 function asOf(claims: readonly ClaimFacts[], at: Indexed): string {
-  const times = claims.flatMap(({ volumeName, restoredBy = '' }) => {
+  const times = claims.flatMap((claim) => {
+    const { volumeName, restoredBy = '' } = claim;
     const pv = at.pvs.get(volumeName ?? '');
     const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle ?? '') ?? '');
-    if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at)) return [];
+    if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at) || (pv && isOnOwnFolder(claim, pv, at))) return [];
     const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, at.backups.get(restoredBy)];
     return ended ? [{ time: ended, what: 'backup' }] : taken === undefined ? [] : [{ time: taken, what: 'snapshot' }];
   });

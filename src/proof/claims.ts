@@ -5,7 +5,7 @@ import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
-import { diskOf, type Ground, type Indexed, indexOf, isSince, isYoung } from './ground.ts';
+import { diskOf, type Ground, type Indexed, indexOf, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -272,7 +272,7 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   // a backup of objects alone brings the claim back, and a provisioner gives it an empty volume
   const hasData = !isProvisioned(pv) || claim.dataSource !== undefined || isFilled(claim, at.files, createdAt);
-  if (claim.restoredBy !== undefined && hasData) return restoredFinding(claim, at);
+  if (claim.restoredBy !== undefined && hasData && !isOnOwnFolder(claim, pv, at)) return restoredFinding(claim, at);
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;
   const name = `${claim.namespace}/${claim.name}`;

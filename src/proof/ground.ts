@@ -1,9 +1,9 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import type { Source } from '../inventory/copies.ts';
-import type { FileRestore } from '../inventory/file-restores.ts';
+import { type FileRestore, isFilled } from '../inventory/file-restores.ts';
 import { isMadeAfter, isReleasedSince, LATELY } from '../inventory/lately.ts';
-import type { PvFacts } from '../inventory/persistent-volume.ts';
-import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
+import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf, isFolder } from '../inventory/volume-handle.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { VolumeBefore } from '../ports/prover.ts';
 
@@ -126,6 +126,15 @@ export function indexOf({ volumes, cloud, namespace, scratch, ...rest }: Ground)
 /** What tells the disk of a volume from others, also under a new PersistentVolume. */
 export function diskOf({ name, handle }: { readonly name: string; readonly handle?: string | undefined }): string {
   return ec2VolumeIdOf(handle) ?? handle ?? name;
+}
+
+/**
+ * The claim names a folder, and no backup has put anything into it. Velero makes the PersistentVolume of such a claim again as it was: what is in
+ * the folder, it does not look at.
+ */
+export function isOnOwnFolder(claim: ClaimFacts, pv: PvFacts, { files }: Pick<Indexed, 'files'>): boolean {
+  const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined && claim.dataSource === undefined;
+  return isFolder(pv.driver) && isPointed && !isFilled(claim, files, pv.createdAt ?? '');
 }
 
 export function isYoung(madeAt: string, at: Pick<Indexed, 'since' | 'now'>): boolean {

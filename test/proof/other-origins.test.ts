@@ -133,3 +133,20 @@ it('tells the loss of a backup that an earlier run has restored', async () => {
   });
   expect(found.flatMap(({ lost }) => lost ?? [])).toEqual([expect.stringContaining('made from a backup')]);
 });
+
+it.each([
+  [{ hostPath: { path: '/mnt/db' } }, [expect.stringMatching(/^unseen: .*is a folder of a node/)]],
+  [{ local: { path: '/mnt/db' } }, [expect.stringMatching(/^unseen: .*is a folder of a node/)]],
+  [{ nfs: { server: 'files', path: '/db' } }, []],
+  [{ csi: { driver: 'efs.csi.aws.com', volumeHandle: 'fs-1' } }, []],
+])('Velero brings back only the object of a folder, and no data: %j', async (source, wrong) => {
+  const labels = { 'velero.io/restore-name': 'drctl-1' };
+  const { csi: _, ...spec } = volume['spec'] as Record<string, unknown>;
+  const made = [claim, { ...volume, spec: { ...spec, ...source } }].map((one) => ({
+    ...one,
+    metadata: { ...one.metadata, labels, creationTimestamp: AFTER },
+  }));
+  const found = await look({ objects: [...made, ...running] });
+  expect(wrongIn(found)).toEqual(wrong);
+  expect(JSON.stringify(found)).not.toMatch(/restored|backup/);
+});

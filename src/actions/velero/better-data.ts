@@ -9,24 +9,30 @@ import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import type { Chosen } from './choose-backup.ts';
-import { BACKUP_TAG } from './copied-disks.ts';
+import { isOfBackup } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** What may have newer data of a namespace than any backup, beside the volumes that still name its claims. */
 export interface Better {
   /** Without a PersistentVolume, or under the claim of somebody else. */
   readonly disks: readonly Stray[];
-  /** Of old disks, and not by Velero. */
+  /** Of old disks, and not by a backup that this Velero knows. */
   readonly snapshots: readonly CloudSnapshot[];
 }
 
 export const NOTHING_BETTER: Better = { disks: [], snapshots: [] };
 
-/** `pvs` are all of the cluster, and `strays` those of the namespace. */
+interface Around {
+  /** All of the cluster. */
+  readonly pvs: readonly PvFacts[];
+  /** Those of the namespace. */
+  readonly strays: readonly Stray[];
+  readonly backups: readonly BackupFacts[];
+}
+
 export async function betterData(
   namespace: string,
-  pvs: readonly PvFacts[],
-  strays: readonly Stray[],
+  { pvs, strays, backups }: Around,
   world: ReadWorld,
   situation: Situation,
 ): Promise<Better> {
@@ -49,10 +55,7 @@ export async function betterData(
     disks: [...strays.filter(({ pv }) => !pv), ...attached, ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
     snapshots: all.filter(
       (one) =>
-        one.state === 'completed' &&
-        !one.isCopied &&
-        one.tags[BACKUP_TAG] === undefined &&
-        isOfOldVolume(one, all, impactAt),
+        one.state === 'completed' && !one.isCopied && !isOfBackup(one, backups) && isOfOldVolume(one, all, impactAt),
     ),
   };
 }

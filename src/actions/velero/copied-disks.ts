@@ -1,5 +1,6 @@
 import { textAt } from '../../inventory/fields.ts';
 import { isDrctlError } from '../../model/errors.ts';
+import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import type { BackupFacts } from './survey.ts';
 
@@ -7,9 +8,21 @@ import type { BackupFacts } from './survey.ts';
 export type CopiedDisks = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 /** Velero's plugin for AWS writes it on each snapshot, beside the tags of the volume (velero-plugin-for-aws, volume_snapshotter.go). */
-export const BACKUP_TAG = 'velero.io/backup';
+const BACKUP_TAG = 'velero.io/backup';
 /** So many of the newest are enough to compare the chosen one with the one before it. */
 const NEWEST = 50;
+
+/** The clocks of a cluster and of its cloud may differ by this much. */
+const SKEW = 60_000;
+
+/**
+ * Whether one of these backups has taken the snapshot. The tag alone does not tell: a disk that Velero has restored bears it too, and
+ * other programs copy the tags of a disk to their snapshots.
+ */
+export function isOfBackup({ tags, startTime }: CloudSnapshot, backups: readonly BackupFacts[]): boolean {
+  const backup = backups.find(({ name }) => name === tags[BACKUP_TAG]);
+  return backup !== undefined && !(Date.parse(startTime) > Date.parse(backup.endedAt ?? '') + SKEW);
+}
 
 /** Empty where the target names no AWS endpoint, and for backups by other means. */
 export async function copiedDisks(
@@ -24,7 +37,8 @@ export async function copiedDisks(
     .map(({ name }) => name);
   if (names.length === 0) return new Map();
   try {
-    const snapshots = await cloud.snapshots({ madeFor: { namespace }, tags: { [BACKUP_TAG]: names } });
+    const tagged = await cloud.snapshots({ madeFor: { namespace }, tags: { [BACKUP_TAG]: names } });
+    const snapshots = tagged.filter((one) => isOfBackup(one, backups));
     return new Map(
       [...Map.groupBy(snapshots, ({ tags }) => tags[BACKUP_TAG] ?? '')].map(([backup, found]) => [
         backup,

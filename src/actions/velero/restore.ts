@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { textAt } from '../../inventory/fields.ts';
 import { OWN_RESTORE } from '../../inventory/file-restores.ts';
-import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
@@ -21,7 +21,7 @@ import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { outcomeOf } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims, setsText } from './restored-claims.ts';
-import { survived, survivorsOf } from './survivors.ts';
+import { refusalBeside, type Survivor, survivorsOf } from './survivors.ts';
 import {
   backupsIn,
   type BackupFacts,
@@ -93,7 +93,7 @@ interface Seen {
   /** Where their data is to come back. */
   readonly claims: readonly RestoredClaim[];
   /** Volumes of the namespace that survive, with their data. */
-  readonly survivors: readonly PvFacts[];
+  readonly survivors: readonly Survivor[];
   readonly better: Better;
   readonly exposed: Exposed;
   readonly now: number;
@@ -185,7 +185,9 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
         : [],
     ),
     survivors: brings ? await survivorsOf(ofNamespace, world, situation) : [],
-    better: brings ? await betterData(given.namespace, volumes, strays, world, situation) : NOTHING_BETTER,
+    better: brings
+      ? await betterData(given.namespace, { pvs: volumes, strays, backups }, world, situation)
+      : NOTHING_BETTER,
     claims: brings
       ? await restoredClaims(expected.filter((one) => one !== undefined), given.namespace, world, situation) // prettier-ignore
       : [],
@@ -341,7 +343,8 @@ function refusalOf(
   const survivors = seen.survivors.filter(
     ({ phase, claim }) => given.selector === undefined || (phase !== 'Bound' && isSelected(claim?.name)),
   );
-  if (survivors.length > 0) return survived(survivors, evidence, situation);
+  const inTheWay = refusalBeside(survivors, { backup, evidence }, situation);
+  if (inTheWay) return inTheWay;
   const doubts = doubtsBeside(backup, seen.better, isSelected);
   const harms = backup ? overwritesOf(given, backup, seen.exposed, claimsIn(backup, seen.copied ?? {})) : [];
   const open = [...harms, ...doubts, ...guards].filter(({ guard }) => !isOverridden(guard, situation));

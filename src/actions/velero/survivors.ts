@@ -1,12 +1,19 @@
 import { isMadeAfter } from '../../inventory/lately.ts';
-import { isNewer } from '../../inventory/new-volumes.ts';
+import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
+import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
+import { isLabelOf } from './backup-label.ts';
+
+export interface Survivor extends PvFacts {
+  /** EC2 says that its disk was made from a snapshot since the incident start. Velero also makes PersistentVolumes again over old disks. */
+  readonly isCopy: boolean;
+}
 
 /**
  * Those that may hold data which is better than a backup's. EC2 says of each volume whether it is there (an object may be
@@ -17,9 +24,13 @@ export async function survivorsOf(
   volumes: readonly PvFacts[],
   world: ReadWorld,
   { impactAt }: Pick<Situation, 'impactAt'>,
-): Promise<PvFacts[]> {
+): Promise<Survivor[]> {
   const known = await knownVolumes(volumes, world);
-  return volumes.filter((pv) => {
+  const all = volumes.map((pv) => {
+    const disk = known?.get(ec2VolumeIdOf(pv.handle) ?? '');
+    return { ...pv, isCopy: disk !== undefined && isRestored(disk, impactAt === undefined ? {} : { impactAt }) };
+  });
+  return all.filter((pv) => {
     const id = ec2VolumeIdOf(pv.handle);
     if (known === undefined || id === undefined) return true;
     const cloud = known.get(id);
@@ -28,6 +39,45 @@ export async function survivorsOf(
     // Velero leaves alone a claim that is there, and restores no data for it: first it is set aside
     return !newer || pv.phase === 'Bound';
   });
+}
+
+/**
+ * Undefined where none of these volumes keeps the backup from being restored. What a restore that failed has left is a copy of
+ * its backup, and no better than that.
+ */
+export function refusalBeside(
+  survivors: readonly Survivor[],
+  { backup, evidence }: { readonly backup: { readonly name: string } | undefined; readonly evidence: Evidence },
+  when: Pick<Situation, 'impactAt'>,
+): Planned | undefined {
+  const copies = survivors.filter(
+    ({ restoredFrom, createdAt, phase, isCopy }) =>
+      restoredFrom !== undefined && isCopy && isMadeAfter(createdAt, when.impactAt) && phase !== 'Released',
+  );
+  const others = survivors.filter((one) => !copies.includes(one));
+  if (others.length > 0) return survived(others, evidence, when);
+  const unused = copies.filter(({ phase }) => phase !== 'Bound');
+  if (unused.length > 0) return leftOver(unused, evidence);
+  const other = copies.find(({ restoredFrom = '' }) => backup && !isLabelOf(backup.name, restoredFrom))?.restoredFrom;
+  if (other === undefined) return undefined;
+  return {
+    effect: 'blocked',
+    because: `some claims have the data of backup ${other} already, and Velero writes no second backup over that`,
+    next: [`to take that one for all: --backup ${other}`],
+    evidence: [evidence],
+  };
+}
+
+/** Velero waits ten minutes for such a PersistentVolume to go, and then fails (velero: pkg/restore, `shouldRestore`). */
+function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
+  const names = unused.map(({ name }) => name).join(' ');
+  const retain = `kubectl patch pv ${names} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+  return {
+    effect: 'blocked',
+    because: `an earlier restore has left ${counted(unused.length, 'PersistentVolume')} without a claim, made from backup ${unused[0]?.restoredFrom ?? ''}. Velero cannot restore the claims beside that`,
+    next: [`keep the disks, remove the objects, and resume: ${retain} && kubectl delete pv ${names}`],
+    evidence: [evidence],
+  };
 }
 
 /** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */

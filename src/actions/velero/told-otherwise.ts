@@ -3,6 +3,7 @@ import { textAt } from '../../inventory/fields.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
+import { isLabelOf } from './backup-label.ts';
 import { forgetLine, hasEnded } from './restore-outcome.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
@@ -15,13 +16,6 @@ interface Restored {
   /** The one of this step. */
   readonly restore?: KubeObject;
   readonly claims: readonly RestoredClaim[];
-}
-
-/** Velero cuts a longer name for a label, and ends it with six characters of a hash (velero: pkg/label, `GetValidName`). */
-const IN_LABEL = 57;
-
-function isLabelOf(backup: string, label: string): boolean {
-  return backup.length > 63 ? backup.slice(0, IN_LABEL) === label.slice(0, IN_LABEL) : backup === label;
 }
 
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */

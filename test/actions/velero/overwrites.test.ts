@@ -17,7 +17,12 @@ const objects = [
   velero('BackupStorageLocation', 'default', { status: { phase: 'Available' } }),
   velero('Backup', 'nightly', {
     spec: { includedNamespaces: ['shop'], defaultVolumesToFsBackup: true },
-    status: { phase: 'Completed', startTimestamp: '2026-11-20T09:00:00Z', progress: { itemsBackedUp: 9 } },
+    status: {
+      phase: 'Completed',
+      startTimestamp: '2026-11-20T09:00:00Z',
+      completionTimestamp: '2026-11-20T09:01:00Z',
+      progress: { itemsBackedUp: 9 },
+    },
   }),
 ];
 const filesOf = (claim: string): KubeObject =>
@@ -61,7 +66,9 @@ it.each<[string, KubeObject[], string[], object]>([
 const LATER = '2026-11-20T10:30:00Z';
 const old = ec2VolumeFor('vol-0', 'db');
 const on = (instance: string) => ({ ...old, state: 'in-use', attachments: [{ instance, state: 'attached' }] });
-const takenAt = (startTime: string) => [ec2Snapshot('snap-1', 'vol-0', { startTime, tags: old.tags })];
+const takenAt = (startTime: string, tags = {}) => [
+  ec2Snapshot('snap-1', 'vol-0', { startTime, tags: { ...old.tags, ...tags } }),
+];
 const free = (phaseSince: string) =>
   pvObject({ claim: undefined, phase: 'Available', driver: 'driver.longhorn.io', handle: 'x', phaseSince });
 
@@ -76,6 +83,16 @@ it.each<[string, Still, string | undefined]>([
   ['a disk that is still on a node', { objects: [nodeObject()], volumes: [on('i-0a')] }, 'survivor'],
   ['a disk on the machine of a stranger', { objects: [nodeObject()], volumes: [on('i-other')] }, undefined],
   ['a snapshot from after the backup', { snapshots: takenAt('2026-11-20T09:50:00Z') }, 'newer-snapshot'],
+  ...['expired', 'nightly'].map((name): [string, Still, string] => [
+    `a later snapshot with the tag of backup ${name}, which its disk had from a restore`,
+    { snapshots: takenAt('2026-11-20T09:50:00Z', { 'velero.io/backup': name }) },
+    'newer-snapshot',
+  ]),
+  [
+    'a snapshot of the backup',
+    { snapshots: takenAt('2026-11-20T09:01:10Z', { 'velero.io/backup': 'nightly' }) },
+    undefined,
+  ],
   ['a snapshot from before it', { snapshots: takenAt('2026-11-20T08:00:00Z') }, undefined],
 ])('a restore of data beside %s', async (_what, more, guard) => {
   const still = { ...more, objects: [...objects, filesOf('db'), ...(more.objects ?? [])] };

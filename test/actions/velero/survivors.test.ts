@@ -104,6 +104,36 @@ describe('velero/restore with data', () => {
     expect(blockedBecause(await plan([newer, bound]))).toContain('pv-kafka of data-kafka-0 survives');
   });
 
+  describe('beside what a failed restore has left', () => {
+    const left = (backup: string, phase: string): KubeObject => {
+      const one = pvObject({ name: 'pv-new', handle: 'vol-new', phase });
+      const labels = { 'velero.io/backup-name': backup };
+      return { ...one, metadata: { ...one.metadata, labels, creationTimestamp: AFTER } };
+    };
+    const copy = [made({ snapshotId: 'snap-1' })];
+
+    it('goes on beside a claim that it has brought back, with the same backup only', async () => {
+      expect((await plan([left('nightly', 'Bound')], {}, copy)).effect).toBe('changes');
+      expect(blockedBecause(await plan([left('weekly', 'Bound')], {}, copy))).toContain(
+        'data of backup weekly already',
+      );
+    });
+
+    it('says how a volume without a claim is removed', async () => {
+      expect(await plan([left('nightly', 'Available')], {}, copy)).toMatchObject({
+        because: expect.stringContaining('an earlier restore has left 1 PersistentVolume') as string,
+        next: [expect.stringMatching(/Retain.* && kubectl delete pv pv-new$/)],
+      });
+    });
+
+    it('keeps one that was in use, and an old disk under a new object', async () => {
+      expect(blockedBecause(await plan([left('nightly', 'Released')], {}, copy))).toContain('survives');
+      expect(blockedBecause(await plan([left('nightly', 'Available')], {}, [ec2Volume('vol-new')]))).toContain(
+        'survives',
+      );
+    });
+  });
+
   it('asks EC2 only where data is to be restored', async () => {
     const still = { objects: [...objects, newer], noCloud: true };
     const planned = await planIn(veleroRestore, { ...input, volumes: 'never' }, still, { impactAt });
