@@ -87,7 +87,11 @@ describe('a sync that is ended', () => {
       'StatefulSet shop/db: none',
     ]);
     const job = waitingFor('Job', 'migrate', 'Running', { group: 'batch' });
-    expect(after([job], patching(job, ending))).toEqual(['Job shop/migrate: none']);
+    expect(after([job], patching(job, ending))).toEqual([]);
+    const owner = make('batch/v1 Job shop/migrate');
+    expect(after([job, owner, ...claimed('uploads', 'Delete', { owners: [owner] })], patching(job, ending))).toContain(
+      LOST[0],
+    );
   });
 
   test('leaves those that have ended', () => {

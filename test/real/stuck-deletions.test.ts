@@ -128,6 +128,31 @@ describe.skipIf(noArgoCd !== undefined)(`a deletion by the real Argo CD that is 
     await soon('the other claim to be deleted', async () => !(await isThere(claimAt('barn'))));
   });
 
+  test('a sync that is ended deletes the hook that it waits for, also a claim', async () => {
+    await deploy('yard', ['data']);
+    const annotations = {
+      'argocd.argoproj.io/hook': 'PreSync',
+      'argocd.argoproj.io/hook-delete-policy': 'HookSucceeded',
+    };
+    const spec = {
+      accessModes: ['ReadWriteOnce'],
+      storageClassName: 'none',
+      resources: { requests: { storage: '1Gi' } },
+    };
+    const hook = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'hook', annotations }, spec };
+    await repository.commit({ 'yard/hook.yaml': [hook, { ...settings, metadata: { name: 'more' } }] });
+    const refresh = { metadata: { annotations: { 'argocd.argoproj.io/refresh': 'hard' } } };
+    await stage.client.expect('PATCH', `${API}/yard`, refresh, merge);
+    await soon('the sync to wait', async () => (await statusOf('yard')).includes('waiting for completion of hook'));
+
+    const ending = { spec: { syncPolicy: null }, status: { operationState: { phase: 'Terminating' } } };
+    const change = patching(make('argoproj.io/v1alpha1 Application argocd/yard'), ending);
+    expect(await stage.foresee(change)).toContain('PersistentVolumeClaim yard/hook');
+    await stage.client.expect('PATCH', `${API}/yard`, ending, merge);
+    await soon('the hook to be deleted', async () => !(await isThere(claimAt('yard', 'hook'))));
+    expect(await isThere(claimAt('yard'))).toBe(true);
+  });
+
   test('an Application from a dump is pruned by its former parent, and takes its claim along', async () => {
     await deploy('shed', ['data']);
     await stage.client.expect('DELETE', `${API}/shed`);

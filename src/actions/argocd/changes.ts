@@ -53,7 +53,8 @@ export function endOperation(one: ApplicationFacts, endpoint: At): Change {
     before: { status: { operationState: { phase } } },
     after: { status: { operationState: { phase: 'Terminating' } } },
     risk: 'disruptive',
-    because: 'a sync that runs goes on, and is retried, whatever the policy says',
+    because:
+      'a sync that runs goes on, and is retried, whatever the policy says. Argo CD deletes a Job or Pod that it still waits for',
   });
 }
 

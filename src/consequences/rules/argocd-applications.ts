@@ -31,7 +31,7 @@ export const argocdApplications: ConsequenceRule = {
   name: 'argocd-applications',
   controller: 'Argo CD application controller',
   foresees:
-    'an Application deletes what it deployed when it goes, and prunes when its source, destination or project is another one',
+    'an Application deletes what it deployed when it goes, and its running hooks when its sync is ended; it prunes when its source, destination or project is another one',
   concerns: (change) =>
     mayStart(change) ||
     (change.object.apiVersion?.startsWith(`${ARGO}/`) === true &&

@@ -1,7 +1,7 @@
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { applicationOf } from '../../inventory/deployed.ts';
-import { runningHooksOf } from '../../inventory/running-hooks.ts';
+import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { isData, keyOf, type Thing } from '../thing.ts';
@@ -50,12 +50,17 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
   return [...found.values()];
 }
 
-/** The hooks that its sync waits for. One of which nothing follows here is not in the view, and is given by its name alone. */
+/**
+ * The hooks that its sync waits for. A task counts only if it is in the view, as an owner of data: tasks come and go within seconds, and a freeze
+ * must not ask again for each.
+ */
 export function hooksRunningFor(application: Thing, view: ClusterView): Managed[] {
-  return runningHooksOf(application.object).map((one) => {
+  return runningHooksOf(application.object).flatMap((one) => {
     const thing: Thing = { endpoint: application.endpoint, object: namedIn(one) };
+    const { kind } = thing.object;
     return (
-      listed(one, application, view) ?? { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: true }
+      listed(one, application, view) ??
+      (isTask(kind) ? [] : { thing, kind, prunable: false, isSynced: false, seen: true })
     );
   });
 }
