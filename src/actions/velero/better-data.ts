@@ -9,7 +9,7 @@ import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import type { Chosen } from './choose-backup.ts';
-import { isOfBackup } from './copied-disks.ts';
+import { takenBy } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** What may have newer data of a namespace than any backup, beside the volumes that still name its claims. */
@@ -51,11 +51,11 @@ export async function betterData(
       : [];
   });
   const all = owned.map(({ snapshot }) => snapshot);
+  const ofBackups = new Set(takenBy(backups, all));
   return {
     disks: [...strays.filter(({ pv }) => !pv), ...attached, ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
     snapshots: all.filter(
-      (one) =>
-        one.state === 'completed' && !one.isCopied && !isOfBackup(one, backups) && isOfOldVolume(one, all, impactAt),
+      (one) => one.state === 'completed' && !one.isCopied && !ofBackups.has(one) && isOfOldVolume(one, all, impactAt),
     ),
   };
 }

@@ -12,16 +12,25 @@ const BACKUP_TAG = 'velero.io/backup';
 /** So many of the newest are enough to compare the chosen one with the one before it. */
 const NEWEST = 50;
 
-/** The clocks of a cluster and of its cloud may differ by this much. */
-const SKEW = 60_000;
-
 /**
- * Whether one of these backups has taken the snapshot. The tag alone does not tell: a disk that Velero has restored bears it too, and
- * other programs copy the tags of a disk to their snapshots.
+ * Those of these snapshots that the backups have taken. The tag alone does not tell: a disk that Velero has restored bears it too, and other
+ * programs copy the tags of a disk to their snapshots. So beside the first snapshot of a claim, only those count that began before the backup ended.
  */
-export function isOfBackup({ tags, startTime }: CloudSnapshot, backups: readonly BackupFacts[]): boolean {
-  const backup = backups.find(({ name }) => name === tags[BACKUP_TAG]);
-  return backup !== undefined && !(Date.parse(startTime) > Date.parse(backup.endedAt ?? '') + SKEW);
+export function takenBy(backups: readonly BackupFacts[], snapshots: readonly CloudSnapshot[]): CloudSnapshot[] {
+  const names = new Set(backups.map(({ name }) => name));
+  const tagged = snapshots
+    .filter(({ tags }) => names.has(tags[BACKUP_TAG] ?? ''))
+    .toSorted((a, b) => a.startTime.localeCompare(b.startTime));
+  const byClaim = Map.groupBy(
+    tagged,
+    ({ tags, madeFor, volumeId }) => `${tags[BACKUP_TAG]} ${madeFor.name ?? volumeId}`,
+  );
+  return [...byClaim.values()].flatMap((all) => all.filter((one, at) => at === 0 || isDuring(one, backups)));
+}
+
+function isDuring({ tags, startTime }: CloudSnapshot, backups: readonly BackupFacts[]): boolean {
+  const ended = backups.find(({ name }) => name === tags[BACKUP_TAG])?.endedAt;
+  return !(Date.parse(startTime) > Date.parse(ended ?? ''));
 }
 
 /** Empty where the target names no AWS endpoint, and for backups by other means. */
@@ -38,7 +47,7 @@ export async function copiedDisks(
   if (names.length === 0) return new Map();
   try {
     const tagged = await cloud.snapshots({ madeFor: { namespace }, tags: { [BACKUP_TAG]: names } });
-    const snapshots = tagged.filter((one) => isOfBackup(one, backups));
+    const snapshots = takenBy(backups, tagged);
     return new Map(
       [...Map.groupBy(snapshots, ({ tags }) => tags[BACKUP_TAG] ?? '')].map(([backup, found]) => [
         backup,

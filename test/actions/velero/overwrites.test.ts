@@ -66,9 +66,11 @@ it.each<[string, KubeObject[], string[], object]>([
 const LATER = '2026-11-20T10:30:00Z';
 const old = ec2VolumeFor('vol-0', 'db');
 const on = (instance: string) => ({ ...old, state: 'in-use', attachments: [{ instance, state: 'attached' }] });
-const takenAt = (startTime: string, tags = {}) => [
-  ec2Snapshot('snap-1', 'vol-0', { startTime, tags: { ...old.tags, ...tags } }),
+const takenAt = (startTime: string, tags = {}, id = 'snap-1') => [
+  ec2Snapshot(id, 'vol-0', { startTime, tags: { ...old.tags, ...tags } }),
 ];
+// the clock of the cloud is ahead
+const ofNightly = takenAt('2026-11-20T09:01:10Z', { 'velero.io/backup': 'nightly' });
 const free = (phaseSince: string) =>
   pvObject({ claim: undefined, phase: 'Available', driver: 'driver.longhorn.io', handle: 'x', phaseSince });
 
@@ -85,14 +87,10 @@ it.each<[string, Still, string | undefined]>([
   ['a snapshot from after the backup', { snapshots: takenAt('2026-11-20T09:50:00Z') }, 'newer-snapshot'],
   ...['expired', 'nightly'].map((name): [string, Still, string] => [
     `a later snapshot with the tag of backup ${name}, which its disk had from a restore`,
-    { snapshots: takenAt('2026-11-20T09:50:00Z', { 'velero.io/backup': name }) },
+    { snapshots: [...ofNightly, ...takenAt('2026-11-20T09:50:00Z', { 'velero.io/backup': name }, 'snap-2')] },
     'newer-snapshot',
   ]),
-  [
-    'a snapshot of the backup',
-    { snapshots: takenAt('2026-11-20T09:01:10Z', { 'velero.io/backup': 'nightly' }) },
-    undefined,
-  ],
+  ['a snapshot of the backup', { snapshots: ofNightly }, undefined],
   ['a snapshot from before it', { snapshots: takenAt('2026-11-20T08:00:00Z') }, undefined],
 ])('a restore of data beside %s', async (_what, more, guard) => {
   const still = { ...more, objects: [...objects, filesOf('db'), ...(more.objects ?? [])] };
