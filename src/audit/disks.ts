@@ -1,6 +1,6 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { FOLDERS, type Thing } from '../consequences/thing.ts';
-import { fieldOf, listAt, textAt, textsAt } from '../inventory/fields.ts';
+import { fieldOf, listAt, numberAt, textAt, textsAt } from '../inventory/fields.ts';
 import { isWorkClaim } from '../inventory/work-claims.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 
@@ -37,6 +37,31 @@ const FOLDER_DRIVERS =
   /^(?:efs\.csi\.aws\.com|fsx\.csi\.aws\.com|s3\.csi\.aws\.com|nfs\.csi\.k8s\.io|smb\.csi\.k8s\.io)$/;
 /** Velero has plugins of its own for them, which need no VolumeSnapshotClass (velero docs: supported-providers). */
 const OWN_PLUGIN = /^(?:ebs\.csi\.aws\.com|disk\.csi\.azure\.com|pd\.csi\.storage\.gke\.io)$/;
+
+/**
+ * Whether a backup has only snapshots by a plugin for a cloud, and the disk is of a driver that such a plugin may not know. Velero skips that
+ * disk without a word, and snapshots of other volumes can fill the count.
+ */
+export function mayBeSkipped(claim: Thing, backup: KubeObject, view: ClusterView): boolean {
+  const [byPlugin = 0, byCsi = 0] = ['volume', 'csiVolume'].map((how) =>
+    numberAt(backup, 'status', `${how}SnapshotsCompleted`),
+  );
+  const driver = textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver');
+  if (byPlugin === 0 || byCsi > 0 || driver === undefined || OWN_PLUGIN.test(driver)) return false;
+  return driversIn(view).size > 1;
+}
+
+/** By view: asked for each of ten thousand claims. */
+const DRIVERS = new WeakMap<ClusterView, ReadonlySet<string | undefined>>();
+
+/** Of all volumes, also those without a claim: a backup of the whole cluster has snapshots of them too. */
+function driversIn(view: ClusterView): ReadonlySet<string | undefined> {
+  const known =
+    DRIVERS.get(view) ??
+    new Set(view.ofKind('', 'PersistentVolume').map(({ object }) => textAt(object, 'spec', 'csi', 'driver')));
+  DRIVERS.set(view, known);
+  return known;
+}
 
 /** Whether its driver can make snapshots: the cluster has a VolumeSnapshotClass for each that can. */
 export function canBeCopied(claim: Thing, view: ClusterView): boolean {

@@ -6,7 +6,7 @@ import { isJsonObject } from '../model/json.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { counted } from '../model/counted.ts';
 import { formatDuration } from '../model/duration.ts';
-import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, volumeOf } from './disks.ts';
+import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, mayBeSkipped, volumeOf } from './disks.ts';
 import { isLeftOut, isOptedOut } from './left-out.ts';
 import { type Copy, databaseOf, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
@@ -82,6 +82,8 @@ function doubtOf(
     return `Backup ${name} has failed in part, and does not say which disks it has: see velero backup describe --details.`;
   if (miscount !== undefined && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} ${miscount}. It does not say which disks it has: see velero backup describe --details.`;
+  if (!named.has(key) && !snapshots.has(key) && mayBeSkipped(claim, object, view))
+    return `Backup ${name} has only snapshots by the plugin of a cloud, which may not know the driver of claim ${claim.object.metadata.name}: see velero backup describe --details.`;
   const isSnapshot = !named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true;
   const driver = isSnapshot ? textAt(volumeOf(claim, view)?.object, 'spec', 'csi', 'driver') : undefined;
   return doubtOfDriver(driver) ?? doubtOfStorage(url, claim.object.metadata.namespace ?? '', view);

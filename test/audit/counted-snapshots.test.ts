@@ -25,6 +25,12 @@ describe('the number of snapshots', () => {
     expect(await found(...disk('shop/a'), backup('b', ['shop'], csi(34)))).toBe('');
   });
 
+  it('nor for a disk of a driver that the plugin of a cloud may not know', async () => {
+    const byPlugin = backup('b', ['*'], { volumeSnapshotsAttempted: 2, volumeSnapshotsCompleted: 2 });
+    expect(await found(...disk('shop/a'), ...ceph, byPlugin)).toContain('may not know the driver of claim b');
+    expect(await found(...disk('shop/a'), ...disk('shop/b'), byPlugin)).toBe('');
+  });
+
   it.each([
     [{}, 1, false],
     [{ excludedResources: ['pods'] }, 1, true],

@@ -51,7 +51,9 @@ function weaknessOf(namespace: string, stake: string, lost: readonly Thing[], se
   const { isCopied, isSafe, text } = judged(lost, seen);
   const by = seen.accidents.flatMap((accident) => {
     const names = accident.deletes.filter((one) => one.isLost && one.namespace === namespace).map(({ name }) => name);
-    return names.length === 0 ? [] : [`${accident.text}: ${counted(new Set(names).size, 'disk')}`];
+    const { size } = new Set(names);
+    const which = size === 1 && lost.length > 1 ? `, that of ${names[0] ?? ''}` : '';
+    return size === 0 ? [] : [`${accident.text}: ${counted(size, 'disk')}${which}`];
   });
   // a copy of late, and nobody who deletes it but on purpose
   if (isSafe && by.length === 0) return [];
