@@ -83,15 +83,29 @@ describe('a sync that is ended', () => {
     const set = make('apps/v1 StatefulSet shop/db');
     const app = waitingFor('StatefulSet', 'db', 'Running', { group: 'apps' });
     expect(after([app, set, ...claimed('uploads', 'Delete', { owners: [set] })], patching(app, ending))).toEqual([
-      ...LOST,
-      'StatefulSet shop/db: none',
+      ...MAY,
+      'StatefulSet shop/db: none, maybe',
     ]);
     const job = waitingFor('Job', 'migrate', 'Running', { group: 'batch' });
     expect(after([job], patching(job, ending))).toEqual([]);
     const owner = make('batch/v1 Job shop/migrate');
     expect(after([job, owner, ...claimed('uploads', 'Delete', { owners: [owner] })], patching(job, ending))).toContain(
-      LOST[0],
+      MAY[0],
     );
+  });
+
+  test.each(['Job', 'Pod'])('may end a claim that is being deleted, which the pod of a %s uses', (kind) => {
+    const app = waitingFor(kind, 'migrate');
+    const leaving = (policy: 'Delete' | 'Retain') =>
+      claimed('uploads', policy).map((one) =>
+        one.kind === 'PersistentVolume'
+          ? one
+          : { ...one, metadata: { ...one.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' } },
+      );
+    expect(after([app, ...leaving('Delete')], patching(app, ending))).toEqual([
+      'PersistentVolumeClaim shop/uploads: unknown, maybe',
+    ]);
+    expect(after([app, ...leaving('Retain')], patching(app, ending))).toEqual([]);
   });
 
   test('leaves those that have ended', () => {

@@ -226,3 +226,30 @@ test.each(['Prune=false', 'Prune=false,Delete=false'])('a sync above an Applicat
   const claims = claimed('uploads', 'Delete', { annotations: { 'argocd.argoproj.io/sync-options': options } });
   expect(after([root, child, ...claims], patching(root, { operation: { sync: {} } }))).toEqual(UNKNOWN);
 });
+
+describe('a restore', () => {
+  const restore = (place: string, ...includedResources: string[]) =>
+    applying(make('velero.io/v1 Restore velero/again', { spec: { includedNamespaces: [place], includedResources } }), true); // prettier-ignore
+
+  test.each(['applications', 'Application', 'app', 'appsets', 'ks', 'hr', 'helmreleases'])(
+    'brings a deployer back by the name %s, in any namespace',
+    (name) => expect(after(deployed(), restore('platform', name))).toEqual(UNKNOWN),
+  );
+
+  test('may bring one back by a name that drctl does not know', () => {
+    expect(after(deployed(), restore('openshift-gitops', 'resourcesets'))).toEqual(UNKNOWN);
+    expect(after(deployed(), restore('wiki'))).toEqual([]);
+  });
+
+  test('of a deployer that is gone reaches the claims of its StatefulSet', () => {
+    const set = make('apps/v1 StatefulSet shop/db', {
+      annotations: { 'argocd.argoproj.io/tracking-id': 'shop:apps/StatefulSet:shop/db' },
+    });
+    expect(after([set, ...claimed('uploads', 'Delete', { owners: [set] })], restore('argocd'))).toEqual(UNKNOWN);
+  });
+
+  test('is told that an Application prunes in its namespace', () => {
+    expect(after([application({ resources: [] })], restore('shop'))).toEqual(['objects shop/*: none, maybe']);
+    expect(after([application({ resources: [], spec: { syncPolicy: {} } })], restore('shop'))).toEqual([]);
+  });
+});

@@ -7,6 +7,7 @@ import { after, applying, claimed, deleting, follows, make, patching, scaling } 
 const FINALIZER = 'resources-finalizer.argocd.argoproj.io';
 const LOST = ['PersistentVolumeClaim shop/uploads: lost'];
 const ASKS = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
+const DOUBTED = ['Application argocd/shop: none, maybe', 'PersistentVolumeClaim shop/uploads: unknown, maybe'];
 const MAY = ['PersistentVolumeClaim shop/uploads: lost, maybe'];
 
 describe('an Argo CD Application that prunes', () => {
@@ -307,7 +308,7 @@ describe('an ApplicationSet', () => {
     };
     expect(started({})).toEqual([]);
     expect(started({ generators: [] })).toEqual(['Application argocd/shop: none', ...LOST]);
-    expect(started({ generators: [], syncPolicy: { applicationsSync: 'create-update' } })).toEqual([]);
+    expect(started({ generators: [], syncPolicy: { applicationsSync: 'create-update' } })).toEqual(DOUBTED);
     // what other generators find, nobody can tell: a person is asked
     expect(started({ generators: [{ git: {} }] })).toEqual(['PersistentVolumeClaim shop/uploads: unknown, maybe']);
   });
@@ -376,11 +377,11 @@ describe('an ApplicationSet', () => {
     expect(after1(set(), { templatePatch: 'spec: {source: {path: empty}}' })).toContain(MAY[0]);
   });
 
-  test('may have more elements, and other policies, and may be one that only creates', () => {
+  test('may have more elements, and other policies; its controller may ignore that it only creates', () => {
     expect(
       after1(set(), { generators: [{ list: { elements: [{ name: 'shop' }, { name: 'wiki' }, { name: 'new' }] } }] }),
     ).toEqual([]);
     expect(after1(set(), { syncPolicy: { preserveResourcesOnDeletion: true } })).toEqual([]);
-    expect(after1(set({ syncPolicy: { applicationsSync: 'create-only' } }), { generators: [] })).toEqual([]);
+    expect(after1(set({ syncPolicy: { applicationsSync: 'create-only' } }), { generators: [] })).toEqual(DOUBTED);
   });
 });

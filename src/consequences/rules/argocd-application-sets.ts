@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { fieldOf, listAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { ARGO, cascades, PLACE, prunedOnceStarted } from './argocd-applications.ts';
 import { orphansIn } from './argocd-resources.ts';
-import { policyOf, rewrites, switchedOnBy, templatesOf } from './argocd-templates.ts';
+import { switchedOnBy, templatesOf } from './argocd-templates.ts';
 import { dataInReach } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
 
@@ -31,7 +31,10 @@ export const argocdApplicationSets: ConsequenceRule = {
         .flatMap((set) => [
           ...(leftOver(set, view) ?? []),
           ...rewritten(set, view),
-          ...(prunes(set) ? switchedOnBy(set, view).flatMap((one) => prunedOnceStarted(one, set, view)) : []),
+          ...despite(
+            rewrites(set),
+            prunes(set) ? switchedOnBy(set, view).flatMap((one) => prunedOnceStarted(one, set, view)) : [],
+          ),
           ...(templatesOf(set) ? orphans(set, view) : []),
         ]);
     if (was && isKind(was, '', 'Secret')) return withCluster(was, is, view);
@@ -40,16 +43,33 @@ export const argocdApplicationSets: ConsequenceRule = {
     const freed = mayDelete(is) && !mayDelete(was) ? (leftOver(is, view) ?? unknownIn(is, view)) : [];
     const template = !isDeepStrictEqual(madeWith(was), madeWith(is));
     const fewer = !namesAll(listAt(was.object, 'spec', 'generators'), listAt(is.object, 'spec', 'generators'));
-    const deletes = (fewer || template) && mayDelete(is);
     const known = [...freed, ...(fewer ? rewritten(is, view) : [])];
-    if (!(template && rewrites(is)) && !deletes) return known;
+    if (!template && !fewer) return known;
     const through = `${nameOf(is)} may delete it: its generators or its template are others`;
-    return [...known, ...view.ownedBy(is.object.metadata.uid).map((thing) => ({ thing, through, may: true as const }))];
+    const owned = view.ownedBy(is.object.metadata.uid).map((thing) => ({ thing, through, may: true as const }));
+    return [...known, ...despite(mayDelete(is) || (template && rewrites(is)), owned)];
   },
 };
 
 function prunes({ object }: Thing): boolean {
   return fieldOf(object, 'spec', 'template', 'spec', 'syncPolicy', 'automated', 'prune') === true;
+}
+
+function policyOf({ object }: Thing): string {
+  return textAt(object, 'spec', 'syncPolicy', 'applicationsSync') ?? 'sync';
+}
+
+/**
+ * A controller that was started with a policy of its own ignores that of a set (argo-cd docs: applicationset/Controlling-Resource-Modification,
+ * `--enable-policy-override`). So what the policy of a set does not allow stays a doubt.
+ */
+function despite(isAllowed: boolean, reactions: readonly Reaction[]): Reaction[] {
+  const doubt = '. Its applicationsSync does not allow that, but its controller may ignore that field';
+  return reactions.map((one) => (isAllowed ? one : { ...one, through: `${one.through}${doubt}`, guess: true }));
+}
+
+function rewrites(set: Thing): boolean {
+  return !['create-only', 'create-delete'].includes(policyOf(set));
 }
 
 function mayDelete(set: Thing): boolean {
@@ -70,23 +90,22 @@ function madeWith({ object }: Thing): unknown {
 
 /** Its Applications that its lists no longer name: they go when its controller looks. Undefined: nobody can tell. */
 function leftOver(set: Thing, view: ClusterView): Reaction[] | undefined {
-  if (!mayDelete(set)) return [];
   const names = templatesOf(set);
   if (!names) return undefined;
   const through = `${nameOf(set)} no longer names it, and deletes it once its controller runs`;
-  return view
-    .ownedBy(set.object.metadata.uid)
-    .filter(({ object }) => !names.has(object.metadata.name))
-    .map((thing) => ({ thing, through }));
+  const left = view.ownedBy(set.object.metadata.uid).filter(({ object }) => !names.has(object.metadata.name));
+  return despite(
+    mayDelete(set),
+    left.map((thing) => ({ thing, through })),
+  );
 }
 
 /** Its Applications that deploy something else, or elsewhere, than its template says: its controller writes them anew. */
 function rewritten(set: Thing, view: ClusterView): Reaction[] {
-  if (!rewrites(set)) return [];
   const templates = templatesOf(set);
   const templateOf = (name: string): unknown => templates?.get(name) ?? fieldOf(set.object, 'spec', 'template');
   const through = `the template or list of ${nameOf(set)} has changed, so its Application may deploy something else`;
-  return view
+  const reactions = view
     .ownedBy(set.object.metadata.uid)
     .filter(({ object }) =>
       PLACE.some(
@@ -102,6 +121,7 @@ function rewritten(set: Thing, view: ClusterView): Reaction[] {
         guess: true as const,
       })),
     ]);
+  return despite(rewrites(set), reactions);
 }
 
 /** Whether a value may have been made with this part of a template: `{{name}}` may stand for anything. */

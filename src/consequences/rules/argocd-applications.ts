@@ -1,11 +1,14 @@
 import { writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { runningHooksOf } from '../../inventory/running-hooks.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, keyOf, nameOf, type Thing } from '../thing.ts';
 import { appliesAll, isCompared, isComparedOfLate, syncs, writesIgnored } from './argocd-comparison.ts';
+import { keptByPods } from './kept-by-pods.ts';
+import { doubtsAbout } from './reach.ts';
 import { mayStart, startsArgocd } from './started.ts';
 import {
   goesByLabel,
@@ -177,7 +180,18 @@ function ended(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[]
     textAt(object, 'status', 'operationState', 'phase') === 'Terminating';
   if (!was || isEnding(was) || !isEnding(is)) return [];
   const through = `it is a hook that still runs, and ${nameOf(is)} deletes it when its sync is ended`;
-  return hooksRunningFor(was, view).map((one) => reactionOf(one, through));
+  const places = runningHooksOf(was.object).map((one) => textAt(one, 'namespace'));
+  // pods are not in the view, so nobody can tell which claims those of a hook use
+  const held = keptByPods(view).filter(({ object }) => places.includes(object.metadata.namespace));
+  return [
+    // a hook may end by itself first
+    ...hooksRunningFor(was, view).map((one) => ({ ...reactionOf(one, through), may: true as const })),
+    ...doubtsAbout(
+      held,
+      `the pod of a hook may be the last one that uses it, and ${nameOf(is)} deletes that hook when its sync is ended`,
+      view,
+    ),
+  ];
 }
 
 function exposed(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {

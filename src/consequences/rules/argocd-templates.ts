@@ -40,10 +40,11 @@ export function isFullyKnown(set: Thing): boolean {
 /** Its Applications whose source has a setting that the template no longer has: Helm values, or `directory.recurse`. */
 export function trimmedBy(set: Thing, view: ClusterView): Thing[] {
   const template = fieldOf(set.object, 'spec', 'template', 'spec');
-  const owned = rewrites(set) ? view.ownedBy(set.object.metadata.uid) : [];
-  return owned.filter(({ object }) =>
-    ['source', 'sources'].some((field) => hasMore(fieldOf(object, 'spec', field), fieldOf(template, field))),
-  );
+  return view
+    .ownedBy(set.object.metadata.uid)
+    .filter(({ object }) =>
+      ['source', 'sources'].some((field) => hasMore(fieldOf(object, 'spec', field), fieldOf(template, field))),
+    );
 }
 
 function hasMore(value: unknown, template: unknown): boolean {
@@ -55,17 +56,9 @@ function hasMore(value: unknown, template: unknown): boolean {
 /** Its Applications to which its controller gives an auto-sync, or a pruning, that they do not have now. */
 export function switchedOnBy(set: Thing, view: ClusterView): Thing[] {
   const wanted = fieldOf(set.object, 'spec', 'template', 'spec', 'syncPolicy', 'automated');
-  if (!isJsonObject(wanted) || !rewrites(set)) return [];
+  if (!isJsonObject(wanted)) return [];
   return view.ownedBy(set.object.metadata.uid).filter(({ object }) => {
     const has = fieldOf(object, 'spec', 'syncPolicy', 'automated');
     return !isJsonObject(has) || (wanted['prune'] === true && has['prune'] !== true);
   });
-}
-
-export function policyOf({ object }: Thing): string {
-  return textAt(object, 'spec', 'syncPolicy', 'applicationsSync') ?? 'sync';
-}
-
-export function rewrites(set: Thing): boolean {
-  return !['create-only', 'create-delete'].includes(policyOf(set));
 }

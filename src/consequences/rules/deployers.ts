@@ -12,6 +12,7 @@ import { isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resour
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
 import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
+import { bringsDeployers, claimsBeside, prunedAfterRestore } from './restores.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
@@ -59,7 +60,8 @@ export const deployers: ConsequenceRule = {
     const data = reach.filter(
       (one) => (isData(one) || !view.find(one)) && !(own.has(one.object) && dataOf(one, view) === 'kept'),
     );
-    return doubtsAbout(data, `${nameOf(is)} may let it be deleted${gitText(is)}`, view);
+    const pruned = isKind(is, 'velero.io', 'Restore') && !was ? prunedAfterRestore(is, view) : [];
+    return [...doubtsAbout(data, `${nameOf(is)} may let it be deleted${gitText(is)}`, view), ...pruned];
   },
 };
 
@@ -118,7 +120,7 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (isKind(is, ARGO, 'Application'))
     return syncs(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view)) ? throughSync(is, view) : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
-  if (kind === 'Restore') return broughtBack(is, view);
+  if (kind === 'Restore') return [...(bringsDeployers(is, view) ? deployedData(view) : []), ...claimsBeside(is, view)];
   // of those that Flux deploys with, not all may be readable
   if (groupOf(is.object.apiVersion) === `source.${FLUX}`) return was ? [] : view.all().filter(hasFluxLabel);
   if (kind === 'CustomResourceDefinition' && !isOfDeployer(metadata.name)) return markedBy(metadata.name, view);
@@ -177,14 +179,17 @@ function isOfDeployerGroup(group: string): boolean {
   return group === ARGO || group.endsWith(FLUX);
 }
 
-/** Everything that bears the mark of a deployer. */
+/** Everything that bears the mark of a deployer, and the data that goes with it. */
 function deployedData(view: ClusterView): Thing[] {
   const applications = view.ofKind(ARGO, 'Application');
   const listed = new Set(dataInReach([...applications, ...fluxDeployersIn(view)], view).map(({ object }) => object));
-  return view.all().filter((one) => {
+  const found = view.all().filter((one) => {
     const isMarked = trackedBy(one) !== undefined || applications.some((application) => marks(application, one, view));
     return listed.has(one.object) || (isMarked && !isKept(one, 'Prune')) || hasFluxLabel(one);
   });
+  // the deployer of a StatefulSet may be gone, and the claims of that set bear no mark
+  const holders = found.filter((one) => !isData(one) && view.ownedBy(one.object.metadata.uid).length > 0);
+  return [...found, ...dataInReach(holders, view)];
 }
 
 function hasFluxLabel({ object }: Thing): boolean {
@@ -201,26 +206,6 @@ function takenOver(set: Thing, view: ClusterView): readonly Thing[] {
     // the last part of `shop-{{env}}` is enough: a list names its values
     return !isListed(set) || name === known || known.split('-').some((word) => values.includes(`"${word}"`)) || values.includes(`"${known}"`); // prettier-ignore
   });
-}
-
-/** A restore that is not of volumes alone brings workloads and deployers back, as they were in the backup. */
-function broughtBack({ object }: Thing, view: ClusterView): readonly Thing[] {
-  const kinds = listAt(object, 'spec', 'includedResources').map(String);
-  if (kinds.length > 0 && kinds.every((one) => /^persistentvolume/i.test(one))) return [];
-  const places = listAt(object, 'spec', 'includedNamespaces').map(String);
-  const isMeant = (place = ''): boolean => places.length === 0 || places.includes('*') || places.includes(place);
-  const bringsApplications = kinds.length === 0 || kinds.some((one) => one === '*' || isOfDeployer(`.${one}`));
-  return [
-    ...(bringsApplications && hasDeployerIn(isMeant, view) ? deployedData(view) : []),
-    ...view.ofKind('', 'PersistentVolumeClaim').filter((one) => isMeant(one.object.metadata.namespace)),
-  ];
-}
-
-function hasDeployerIn(isMeant: (place?: string) => boolean, view: ClusterView): boolean {
-  const objects = [ARGO, `kustomize.${FLUX}`, `helm.${FLUX}`].flatMap((group) =>
-    ['Application', 'Kustomization', 'HelmRelease'].flatMap((kind) => view.ofKind(group, kind)),
-  );
-  return objects.some(({ object }) => isMeant(object.metadata.namespace)) || isMeant('argocd');
 }
 
 /** What it writes into their specs, they do at once. */
