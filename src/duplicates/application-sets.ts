@@ -2,8 +2,9 @@ import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, CASCADING } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
-import { filledWith, generatedByAll, hasNoFunction, MEMBER, type Parameters, type Searched } from './generators.ts';
+import { filledWith, generatedByAll, hasNoFunction, type Parameters, type Searched } from './generators.ts';
 import type { Manifest } from './manifest.ts';
+import { MEMBER, withTraits } from './members.ts';
 import { mergedWith } from './merge.ts';
 import { parseText } from './parse.ts';
 import { isTrue, mapOf, textOf } from './spelled.ts';
@@ -37,6 +38,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
     const open = [...(computed === undefined ? [] : [computed]), ...(hasNoFunction(one.name) ? [] : [one.name])];
     return {
       ...one,
+      name: one.name === PATCHED_NAME ? one.name : withTraits(one.name, parameters),
       ...(member !== undefined && { member }),
       ...(open.length > 0 && { computedFrom: namedIn(`${open.join(' ')} ${patch}`, parameters) }),
     };

@@ -6,7 +6,7 @@ import { homeFolder, homeOf } from './identity.ts';
 import type { Naming } from './kustomization.ts';
 import { isManaged } from './managed.ts';
 import type { Given, Manifest, Owner, VariableSource } from './manifest.ts';
-import { mapOf, isTrue, mapsAt, textOf } from './spelled.ts';
+import { mapOf, isTrue, mapsAt, textOf, textsOf } from './spelled.ts';
 
 /** One folder of a repository that an object puts into a cluster. */
 export interface Deployment {
@@ -273,10 +273,6 @@ function namingOf(fields: JsonObject, namespaceField: string): Partial<Naming> {
     textOf(fields[field]),
   );
   return { ...(namePrefix && { namePrefix }), ...(nameSuffix && { nameSuffix }), ...(namespace && { namespace }) };
-}
-
-function textsOf(value: Json | undefined): string[] {
-  return Array.isArray(value) ? value.flatMap((one) => textOf(one) ?? []) : [];
 }
 
 /** Where the components of a deployment lie: Flux and Argo CD name them from the folder that they read. */

@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
+import { MEMBER, membersIn, TRAITS, traitsOf } from './members.ts';
 import { isTrue, mapOf, mapsAt, textOf } from './spelled.ts';
 
 /** What one Application of an ApplicationSet is made with. */
@@ -26,9 +27,6 @@ export interface Searched {
 }
 
 const MOST_PARAMETERS = 10_000;
-
-/** A parameter that no template can name. Sets of parameters with the same value are for the same member of a list that is not in the input. */
-export const MEMBER = ' member';
 
 /** The generators of one set. Where one finds files in a repository, that is this repository: another one that finds none there is empty. */
 export function generatedByAll(
@@ -68,7 +66,14 @@ function generatedBy(generator: Json, searched: Searched): Generated {
   if (!known) {
     const kind = Object.keys(generator).find((key) => key !== 'selector' && key !== 'template') ?? 'unknown';
     return {
-      parameters: [{ ...ownValues(generator[kind]), ...unfoundPath(mapOf(generator['git'])), [MEMBER]: [generator] }],
+      parameters: [
+        {
+          ...ownValues(generator[kind]),
+          ...unfoundPath(mapOf(generator['git'])),
+          [MEMBER]: [generator],
+          [TRAITS]: traitsOf(generator),
+        },
+      ],
       notSeen: [kind],
     };
   }
@@ -180,11 +185,11 @@ function product(generators: readonly Json[], searched: Searched): Generated {
   const outer = generatedBy(first, searched);
   const notSeen = new Set(outer.notSeen);
   const parameters: Parameters[] = [];
-  for (const one of outer.parameters) {
+  for (const one of outer.parameters.flatMap((each) => toldBy(second, each, searched))) {
     const filled = filledWith(second, one);
     const inner = generatedBy(filled, searched);
     for (const kind of inner.notSeen) notSeen.add(kind);
-    // what `apps/{{name}}/*` finds may be for any member
+    // what a pattern with a function finds may be for any member
     const isOfAny =
       MEMBER in one && JSON.stringify(filled, (key, value: Json) => (key === 'values' ? '' : value)).includes('{{');
     for (const other of inner.parameters.slice(0, MOST_PARAMETERS - parameters.length)) {
@@ -194,11 +199,30 @@ function product(generators: readonly Json[], searched: Searched): Generated {
         ...one,
         ...other,
         ...(Object.keys(values).length > 0 && { values }),
-        ...(member.length > 0 && { [MEMBER]: member }),
+        ...(member.length > 0 && { [MEMBER]: member, [TRAITS]: [one[TRAITS] ?? [], other[TRAITS] ?? []].flat() }),
       });
     }
   }
   return { parameters, notSeen: [...notSeen] };
+}
+
+/** In place of one member of a list that is not in the input: each member that the paths of the next generator tell of. */
+function toldBy(next: Json, one: Parameters, { folders, files }: Searched): Parameters[] {
+  const find = (pattern: string, kind: string): readonly string[] =>
+    kind === 'files' ? files.map(({ path }) => path).filter((path) => isRead(path, pattern)) : folders(pattern);
+  const members = MEMBER in one ? membersIn(filledWith(next, one), find) : [];
+  if (members.length === 0) return [one];
+  return members.map((known) => {
+    const traits = Object.entries(known).map(
+      ([key, value]) => `${key.split('.').at(-1) ?? key}=${textOf(value) ?? ''}`,
+    );
+    return {
+      ...one,
+      ...known,
+      [MEMBER]: [one[MEMBER] ?? [], known].flat(),
+      [TRAITS]: [one[TRAITS] ?? [], traits].flat(),
+    };
+  });
 }
 
 /** The first gives the sets, the others change those that agree in the keys. */

@@ -55,6 +55,30 @@ export function narrowedSets(before: readonly Manifest[], after: readonly Manife
   });
 }
 
+/** Tells whether the set of an Application still makes all that it made, of the same lists and folders. */
+export function ofSameSet(before: readonly Manifest[], after: readonly Manifest[]): (one: Manifest) => boolean {
+  const keyOf = (one: Manifest): string => `${one.file} ${labelOf(one)}`;
+  const later = Map.groupBy(after.filter(isSet), keyOf);
+  const same = new Set(
+    before.filter((was) => isSet(was) && later.get(keyOf(was))?.some((is) => makesAll(was, is))).map(keyOf),
+  );
+  const members = new Set(after.flatMap(({ member }) => member ?? []));
+  return ({ file, madeBy: set, member = '' }) => same.has(`${file} ${set}`) || members.has(member);
+}
+
+/** Applications for members that drctl does not know, whose set is still there and chooses them in another way. They may well be the same ones. */
+export function chosenAnew(before: readonly Manifest[], after: readonly Manifest[]): Manifest[] {
+  const isOfSame = ofSameSet(before, after);
+  const [sets, names] = [
+    new Set(after.filter(isSet).map(labelOf)),
+    new Set(after.filter((one) => one.deploys).map(labelOf)),
+  ];
+  return before.filter(
+    (one) =>
+      one.isOneOfMany && !hasPlainName(one) && sets.has(one.madeBy ?? '') && !isOfSame(one) && !names.has(labelOf(one)),
+  );
+}
+
 function makesAll(was: Manifest, is: Manifest): boolean {
   const generatorsOf = ({ deploys }: Manifest): unknown[] => mapsAt(deploys?.['spec'], 'generators');
   const nameIn = ({ deploys }: Manifest): unknown =>

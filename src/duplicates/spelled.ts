@@ -21,6 +21,11 @@ export function textOf(value: unknown): string | undefined {
   return typeof value === 'number' || typeof value === 'boolean' ? String(value) : undefined;
 }
 
+/** The texts of the scalars in a list; none where it is no list. */
+export function textsOf(value: unknown): string[] {
+  return Array.isArray(value) ? value.flatMap((one) => textOf(one) ?? []) : [];
+}
+
 /** `true`, however it is spelled. */
 export function isTrue(value: unknown): boolean {
   return textOf(value)?.toLowerCase() === 'true';

@@ -6,7 +6,7 @@ import { isManaged } from '../duplicates/managed.ts';
 import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { identityKey } from '../duplicates/moves.ts';
 import { isOfSet, takenFrom } from '../duplicates/prune.ts';
-import { isSet } from '../duplicates/sets.ts';
+import { isSet, ofSameSet } from '../duplicates/sets.ts';
 import { knownKind } from '../model/kube-kinds.ts';
 import type { Scan } from './scan-manifests.ts';
 import { folderAfter } from './stuck-owners.ts';
@@ -116,9 +116,11 @@ export function inSameSync(gone: readonly Manifest[], dropping: readonly Leaving
 export function droppedBySet(before: Scan, after: Scan): Leaving[] {
   const sets = new Set(after.manifests.filter(isSet).map((one) => `${one.file} ${labelOf(one)}`));
   const made = new Set(after.manifests.filter(isOfSet).map((one) => `${one.file} ${one.madeBy} ${one.name}`));
-  const members = new Set(after.manifests.flatMap(({ member }) => member ?? []));
+  const isOfSame = ofSameSet(before.manifests, after.manifests);
   return before.manifests
-    .filter((one) => isOfSet(one) && (hasPlainName(one) || members.has(one.member ?? '')) && !isPutAway(one))
+    .filter(
+      (one) => isOfSet(one) && (hasPlainName(one) || (one.member !== undefined && isOfSame(one))) && !isPutAway(one),
+    )
     .filter((one) => sets.has(`${one.file} ${one.madeBy}`) && !made.has(`${one.file} ${one.madeBy} ${one.name}`))
     .map((manifest) => ({ manifest, because: `${manifest.madeBy} of ${manifest.file} no longer makes it` }));
 }

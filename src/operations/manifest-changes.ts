@@ -15,7 +15,7 @@ import { releasesIn, renamedReleases, uninstalled } from '../duplicates/releases
 import { openSetsBetween } from '../duplicates/resource-sets.ts';
 import { readElsewhere, revisedAmong, sentElsewhere, withOtherSource } from '../duplicates/revisions.ts';
 import { isManaged } from '../duplicates/managed.ts';
-import { narrowedSets } from '../duplicates/sets.ts';
+import { chosenAnew, narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
@@ -90,7 +90,13 @@ export async function compareScans(earlier: Scan, later: Scan, surroundings: Sur
   );
   const sets = openSetsBetween(standing.before, standing.after);
   const crossed = crossedRoots(standing.before, later.manifests);
-  const hidden = new Set([...sets.hidden, ...crossed.hidden, ...readElsewhere(standing.before, standing.after)]);
+  const hidden = new Set([
+    ...sets.hidden,
+    ...crossed.hidden,
+    ...readElsewhere(standing.before, standing.after),
+    ...chosenAnew(standing.before, standing.after),
+    ...inLostFolder(standing),
+  ]);
   const { recomputed, ...known } = certainOf(
     await judgedChanges(earlier, later, standing, surroundings),
     hidden,
@@ -132,6 +138,14 @@ type Judged = Omit<ManifestChanges, 'unaccounted' | 'stuck'> & {
   readonly stuck: Stuck;
   readonly recomputed: readonly Manifest[];
 };
+
+/** A path such as `overlays/{{env}}` has lost one of its folders. An Application that reads that one cannot sync, unless its cluster is gone too. */
+function inLostFolder({ before, after }: Standing): Manifest[] {
+  const labels = new Set(after.flatMap(({ owner }) => [owner?.label, owner?.oneOf?.label]));
+  return before.filter(
+    ({ owner }) => owner?.oneOf !== undefined && labels.has(owner.oneOf.label) && !labels.has(owner.label),
+  );
+}
 
 /** What drctl can no longer compute may still be there: an object of a set with another template or of another source, or one whose new name has a variable. */
 function certainOf(known: Judged, hidden: ReadonlySet<Manifest>, { before }: Standing): Judged {

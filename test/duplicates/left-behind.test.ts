@@ -279,7 +279,10 @@ describe('an ApplicationSet for each cluster', () => {
   });
 
   it('is not judged where it loses a generator, and passes where it gets one', async () => {
-    expect((await changes(files([prod, dev]), files([dev]))).unaccounted).toMatchObject([{ name: 'shops' }]);
+    expect((await changes(files([prod, dev]), files([dev]))).unaccounted).toMatchObject([
+      { name: 'data' },
+      { name: 'shops' },
+    ]);
     expect((await changes(files([dev]), files([prod, dev]))).unaccounted).toEqual([]);
   });
 });

@@ -82,3 +82,38 @@ it('both sides of a matrix give their values', async () => {
   const generator = matrix(CLUSTERS, matrix(values('zone'), values('tier')));
   expect(await findingsOf(set(generator, '{{name}}-{{values.zone}}-{{values.tier}}'))).toEqual([]);
 });
+
+describe.each([
+  ['its name', matrix(CLUSTERS, folders('apps/{{name}}/*')), 'prod-db'],
+  ['a label', matrix(CLUSTERS, folders('apps/{{metadata.labels.env}}/*')), '{{name}}-db (env=prod)'],
+  ['a selector', matrix(folders('apps/*/*'), labelled('{{path[1]}}')), '{{name}}-db (env=prod)'],
+  ['a file', matrix(CLUSTERS, "{git: {repoURL: r, files: [{path: 'apps/{{name}}/*/on.json'}]}}"), 'prod-db'],
+])('where a folder tells the cluster by %s', (_, generator, name) => {
+  const folder = (path: string, text: string): Files => ({ [`${path}/all.yaml`]: text, [`${path}/on.json`]: '{}' });
+  const dev = { ...set(generator), ...folder('apps/dev/db', claim()) };
+  const both = { ...dev, ...folder('apps/prod/db', claim()) };
+
+  it('one more cluster changes nothing', async () => {
+    expect(await changesOf(dev, both)).toEqual([]);
+  });
+
+  it('the claim of another cluster does not hide a deletion', async () => {
+    expect(await changesOf(both, dev)).toEqual([`deletes Application ${name}`, 'deletes PersistentVolumeClaim data']);
+  });
+
+  it('two folders of one cluster collide', async () => {
+    expect(await findingsOf({ ...both, ...folder('apps/prod/web', claim()) })).toEqual([
+      expect.stringMatching(/^duplicate PersistentVolumeClaim shop\/data: apps\/prod\/db.* apps\/prod\/web/),
+    ]);
+  });
+});
+
+it('another selector may choose the same clusters: that is not judged', async () => {
+  const files = (value: string): Files => ({
+    ...set(matrix(labelled(value), folders('apps/*'))),
+    'apps/db/claim.yaml': claim(),
+  });
+  const { changes } = await changeOf(files('prod'), files('production'));
+  expect(changes?.pruned).toEqual([]);
+  expect(changes?.unaccounted).not.toEqual([]);
+});
