@@ -40,7 +40,7 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   }
   if (!oldest) return { isCopied: true, isSafe: true, text: '' };
   const age = `${oldest.by}, is ${formatDuration(Math.max(0, seen.view.now - oldest.at))} old`;
-  const young = missing.length === 0 ? '' : ` ${missing.length} of them ${missing.length === 1 ? 'is' : 'are'} younger.`; // prettier-ignore
+  const young = missing.length === 0 ? '' : ` ${missing.length} of them ${missing.length === 1 ? 'is' : 'are'} newer than that, without a copy yet: ${namesOf(missing)}.`; // prettier-ignore
   const text = `${claims.length === 1 ? 'Its newest copy' : 'The oldest of their copies'}, ${age}.${young}`;
   const doubt = found.map(({ copy }) => copy?.doubt).find((one) => one !== undefined);
   if (doubt === undefined) return { isCopied: isRecent, isSafe: isRecent, text };
@@ -159,6 +159,8 @@ export function youngIn(seen: Seen): string[] {
 function waits(claim: Thing, { view, backups }: Seen): boolean {
   const newest = backups.find((one) => concerns(one, claim.object.metadata.namespace ?? ''));
   if (!newest || madeAt(claim, view) <= newest.at) return false;
+  // what stays out of the files needs a snapshot, and nothing shows that this Velero can take one
+  if (newest.hasFiles && newest.copies === 0 && isOptedOut(claim, view)) return false;
   return canBeCopied(claim, view) && view.ofKind('velero.io', 'Schedule').some((one) => willCopy(one, claim, view));
 }
 

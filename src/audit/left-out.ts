@@ -34,12 +34,16 @@ function podsOf({ object: { metadata } }: Thing, view: ClusterView): { pod: unkn
     .filter(
       ({ object }) => object.metadata.namespace === metadata.namespace && fieldOf(object, 'spec', 'replicas') !== 0,
     )
-    .map(({ object }) => fieldOf(object, 'spec', 'template'))
-    .flatMap((pod) =>
-      listAt(pod, 'spec', 'volumes')
+    .flatMap(({ object }) => {
+      const pod = fieldOf(object, 'spec', 'template');
+      const named = listAt(pod, 'spec', 'volumes')
         .filter((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === metadata.name)
-        .map((one) => ({ pod, volume: textAt(one, 'name') ?? '' })),
-    );
+        .map((one) => textAt(one, 'name') ?? '');
+      const templates = listAt(object, 'spec', 'volumeClaimTemplates')
+        .map((one) => textAt(one, 'metadata', 'name') ?? '')
+        .filter((name) => metadata.name.replace(/-\d+$/, '') === `${name}-${object.metadata.name}`);
+      return [...named, ...templates].map((volume) => ({ pod, volume }));
+    });
 }
 
 function podLabelsOf(claim: Thing, view: ClusterView): Labels[] {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { audit } from '../../src/audit/index.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { make } from '../consequences/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
@@ -44,21 +45,37 @@ it('a copy that names a claim counts, although the selector of its backup does n
   expect(await dangersIn(selecting, files, ...disk('shop/a'))).toEqual([]);
 });
 
-it.each([
-  ['cache', ['shop/a']],
-  ['cache,data', []],
-])('a young claim waits for the next file backup, unless its pod leaves it out: %s', async (excludes, young) => {
-  const spec = { includedNamespaces: ['shop'], snapshotVolumes: false, defaultVolumesToFsBackup: true };
-  const template = {
-    metadata: { annotations: { 'backup.velero.io/backup-volumes-excludes': excludes } },
-    spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'a' } }] },
-  };
-  const late = disk('shop/a').map((one) => ({ ...one, metadata: { ...one.metadata, creationTimestamp: NOW } }));
+it.each<[string, JsonObject, string[]]>([
+  ['cache', { snapshotVolumes: false }, ['shop/a']],
+  ['cache,data', { snapshotVolumes: false }, []],
+  ['cache,data', {}, []],
+])(
+  'a young claim waits for the next file backup, unless its pod leaves it out: %s, %j',
+  async (excludes, more, young) => {
+    const spec = { includedNamespaces: ['shop'], ...more, defaultVolumesToFsBackup: true };
+    const template = {
+      metadata: { annotations: { 'backup.velero.io/backup-volumes-excludes': excludes } },
+      spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'a' } }] },
+    };
+    const late = disk('shop/a').map((one) => ({ ...one, metadata: { ...one.metadata, creationTimestamp: NOW } }));
+    const objects = [
+      ...late,
+      backup('all', ['shop'], {}, spec),
+      make('velero.io/v1 Schedule velero/all', { spec: { template: spec } }),
+      make('apps/v1 Deployment shop/web', { spec: { template } }),
+    ];
+    expect((await auditOf(objects)).young).toEqual(young);
+  },
+);
+
+it('the pod of a StatefulSet can keep the claim of a template out of file backups', async () => {
+  const spec = { includedNamespaces: ['shop'], defaultVolumesToFsBackup: true };
+  const template = { metadata: { annotations: { 'backup.velero.io/backup-volumes-excludes': 'data' } } };
   const objects = [
-    ...late,
+    ...disk('shop/data-db-0').map((one) => ({ ...one, metadata: { ...one.metadata, creationTimestamp: NOW } })),
     backup('all', ['shop'], {}, spec),
     make('velero.io/v1 Schedule velero/all', { spec: { template: spec } }),
-    make('apps/v1 Deployment shop/web', { spec: { template } }),
+    make('apps/v1 StatefulSet shop/db', { spec: { template, volumeClaimTemplates: [{ metadata: { name: 'data' } }] } }),
   ];
-  expect((await auditOf(objects)).young).toEqual(young);
+  expect((await auditOf(objects)).young).toEqual([]);
 });

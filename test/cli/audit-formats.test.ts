@@ -65,6 +65,7 @@ it('Prometheus: one line for each finding that is not accepted, quotes escaped',
     'drctl_audit_finding{context="a\\"b",id="webhook a/b",severity="warning"} 1',
     'drctl_audit_unseen{context="a\\"b"} 1',
     'drctl_audit_unseen_optional{context="a\\"b"} 0',
+    'drctl_audit_young_disks{context="a\\"b"} 0',
     'drctl_audit_timestamp_seconds{context="a\\"b"} 1700000000',
   ]);
 });
@@ -95,8 +96,15 @@ it('each format names what only more rights would show, and none fails for it', 
   const viewer = { ...found, weaknesses: [], unseen: [], extra: ['tokens: you may not list secrets'] };
   const junit = auditJunit(viewer, true);
   expect(junit).toContain('failures="0" errors="0" skipped="1"');
-  expect(junit).toContain('name="tokens: you may not list secrets"><skipped');
+  expect(junit).toContain('name="Not seen: tokens: you may not list secrets"><skipped');
   expect(junit).not.toContain(': none"');
   expect(JSON.stringify(auditSarif(viewer))).toContain('Not seen: tokens: you may not list secrets');
   expect(auditPrometheus(viewer, 0)).toContain('drctl_audit_unseen_optional{context="prod"} 1');
+});
+
+it('each format names a disk that has no copy yet', () => {
+  const young = { ...found, young: ['shop/new'] };
+  for (const text of [auditJunit(young, true), JSON.stringify(auditSarif(young))])
+    expect(text).toContain('No copy yet: claim shop/new');
+  expect(auditPrometheus(young, 0)).toContain('drctl_audit_young_disks{context="prod"} 1');
 });

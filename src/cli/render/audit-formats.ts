@@ -7,8 +7,17 @@ const textOf = (one: Weakness): string =>
 
 const ruleOf = ({ id }: Weakness): string => id.split(' ')[0] ?? id;
 
+/** What fails nothing, and is no all-clear either. */
+function notesOf({ extra, young }: AuditedCluster): string[] {
+  return [
+    ...extra.map((text) => `Not seen: ${text}`),
+    ...young.map((claim) => `No copy yet: claim ${claim} is newer than the last backup`),
+  ];
+}
+
 /** SARIF 2.1.0 (OASIS). A finding of a cluster stands in no file: its place is its id. */
-export function auditSarif({ weaknesses, accepted, rules, unseen, extra, context }: AuditedCluster): unknown {
+export function auditSarif(found: AuditedCluster): unknown {
+  const { weaknesses, accepted, rules, unseen, context } = found;
   const results = weaknesses.map((one) => ({
     ruleId: ruleOf(one),
     level: one.severity === 'data' ? 'error' : 'warning',
@@ -34,7 +43,7 @@ export function auditSarif({ weaknesses, accepted, rules, unseen, extra, context
             executionSuccessful: unseen.length === 0,
             toolExecutionNotifications: [
               ...unseen.map((text) => ({ level: 'error', message: { text } })),
-              ...extra.map((text) => ({ level: 'warning', message: { text: `Not seen: ${text}` } })),
+              ...notesOf(found).map((text) => ({ level: 'warning', message: { text } })),
             ],
           },
         ],
@@ -50,6 +59,7 @@ export function auditSarif({ weaknesses, accepted, rules, unseen, extra, context
  */
 export function auditJunit(found: AuditedCluster, strict: boolean): string {
   const { weaknesses, accepted, rules, unseen, extra, context } = found;
+  const notes = notesOf(found);
   const none = unseen.length + extra.length > 0 ? 'none in what could be seen' : 'none';
   const failing = weaknesses.filter(({ id, severity }) => !accepted.includes(id) && (strict || severity === 'data'));
   const cases = [
@@ -62,12 +72,12 @@ export function auditJunit(found: AuditedCluster, strict: boolean): string {
     ...unseen.map(
       (text) => `<testcase classname="unseen" name="${xml(text)}"><error message="${xml(text)}"/></testcase>`,
     ),
-    ...extra.map((text) => `<testcase classname="unseen" name="${xml(text)}"><skipped message="not seen"/></testcase>`),
+    ...notes.map((text) => `<testcase classname="note" name="${xml(text)}"><skipped/></testcase>`),
     ...rules
       .filter(({ name }) => !weaknesses.some((one) => ruleOf(one) === name))
       .map(({ name, finds }) => `<testcase classname="${name}" name="${xml(finds)}: ${none}"/>`),
   ];
-  const counts = `tests="${cases.length}" failures="${failing.length}" errors="${unseen.length}" skipped="${weaknesses.length - failing.length + extra.length}"`;
+  const counts = `tests="${cases.length}" failures="${failing.length}" errors="${unseen.length}" skipped="${weaknesses.length - failing.length + notes.length}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
@@ -87,7 +97,10 @@ function xml(text: string): string {
 }
 
 /** Prometheus' text format, for a textfile collector or a push gateway. `now` in milliseconds. */
-export function auditPrometheus({ weaknesses, accepted, unseen, extra, context }: AuditedCluster, now: number): string {
+export function auditPrometheus(
+  { weaknesses, accepted, unseen, extra, young, context }: AuditedCluster,
+  now: number,
+): string {
   const cluster = `context="${label(context)}"`;
   return [
     '# HELP drctl_audit_finding 1 for each finding of drctl audit that nobody has accepted.',
@@ -101,6 +114,9 @@ export function auditPrometheus({ weaknesses, accepted, unseen, extra, context }
     '# HELP drctl_audit_unseen_optional How many more things need rights or access that the audit can pass without.',
     '# TYPE drctl_audit_unseen_optional gauge',
     `drctl_audit_unseen_optional{${cluster}} ${extra.length}`,
+    '# HELP drctl_audit_young_disks How many disks are newer than their last backup, and have no copy yet.',
+    '# TYPE drctl_audit_young_disks gauge',
+    `drctl_audit_young_disks{${cluster}} ${young.length}`,
     '# HELP drctl_audit_timestamp_seconds When the cluster was looked at.',
     '# TYPE drctl_audit_timestamp_seconds gauge',
     `drctl_audit_timestamp_seconds{${cluster}} ${Math.floor(now / 1_000)}`,
