@@ -1,11 +1,21 @@
 import { operatedAgain } from '../applied-again.ts';
 import { z } from 'zod';
-import { defineAction, type Planned, type Situation } from '../../model/action.ts';
+import { defineAction, type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { digestOf } from '../../model/digest.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type Held, heldAgain, holdItems, leftHeld, releaseItems, releaseWords, stillOff } from '../held-field.ts';
-import { isInstalled, type LocationFacts, locationsIn, NOT_INSTALLED, VELERO_API, WHERE_VELERO } from './survey.ts';
+import {
+  type BackupFacts,
+  backupsIn,
+  isInstalled,
+  type LocationFacts,
+  locationsIn,
+  NOT_INSTALLED,
+  VELERO_API,
+  WHERE_VELERO,
+} from './survey.ts';
 
 const input = z.strictObject({
   names: z.array(z.string().min(1)).min(1).optional().describe('BackupStorageLocations by name; absent: all of them'),
@@ -19,6 +29,8 @@ type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly locations: readonly LocationFacts[];
+  /** Read only before a location is made read-only. */
+  readonly unfinished: readonly BackupFacts[];
   readonly only?: readonly string[];
 }
 
@@ -30,29 +42,49 @@ export const veleroLocation = defineAction<ReadWorld, Input, Seen | undefined>({
   input,
   establishes: 'backups-kept',
   mayProtect: ({ state }) => state === 'read-only',
-  touches: ({ veleroNamespace }) =>
-    onEitherCluster({
+  touches: ({ veleroNamespace }) => [
+    ...onEitherCluster({
       verbs: ['patch'],
       kinds: ['BackupStorageLocation'],
       namespaces: [veleroNamespace],
       worst: 'safe',
     }),
-  observe: async ({ veleroNamespace }, world, { endpoint }, only) =>
-    !(await isInstalled(world.kube(endpoint)))
-      ? undefined
-      : {
-          locations: await locationsIn(world.kube(endpoint), veleroNamespace),
-          ...(only && { only }),
-        },
+    ...onEitherCluster({ verbs: [], kinds: ['Backup'], namespaces: [veleroNamespace], atMost: 0, worst: 'safe' }),
+  ],
+  observe: async ({ veleroNamespace, state }, world, { endpoint }, only) => {
+    const kube = world.kube(endpoint);
+    if (!(await isInstalled(kube))) return undefined;
+    const locations = await locationsIn(kube, veleroNamespace);
+    const closes = state === 'read-only' && locations.some(({ accessMode }) => accessMode !== 'ReadOnly');
+    const backups = closes ? await backupsIn(kube, veleroNamespace) : [];
+    return { locations, unfinished: backups.filter(({ phase }) => UNFINISHED.test(phase)), ...(only && { only }) };
+  },
   plan: (given, seen, situation) => (seen ? plan(given, seen, situation) : withoutVelero(given)),
 });
+
+/** Velero gives up a backup that waits for snapshots or uploads once its location is read-only (velero: `backup_operations_controller.go`). */
+const UNFINISHED = /^(?:InProgress|WaitingForPluginOperations)/;
+
+/** One for each backup that a location would end by becoming read-only. Such a backup may be the only copy of a disk that is gone. */
+function guardsOf(location: LocationFacts, unfinished: readonly BackupFacts[], situation: Situation): Guard[] {
+  return unfinished
+    .filter((one) => one.location === location.name && location.accessMode !== 'ReadOnly')
+    .map(({ name, startedAt = '' }): Guard => ({
+      name: 'unfinished-backup',
+      object: name,
+      evidence: digestOf([name, startedAt]),
+      overridable: true,
+      means: 'to give that backup up',
+    }))
+    .filter((guard) => !isOverridden(guard, situation));
+}
 
 function withoutVelero({ state }: Input): Planned {
   const mind = 'Velero is not installed here. drctl does not stop other backup tools: their old backups may expire';
   return state === 'read-only' ? { ...NOT_INSTALLED, mind } : NOT_INSTALLED;
 }
 
-function plan(given: Input, { locations, only }: Seen, situation: Situation): Planned {
+function plan(given: Input, { locations, unfinished, only }: Seen, situation: Situation): Planned {
   const chosen = locations.filter(({ name }) => given.names?.includes(name) ?? true);
   const missing = (given.names ?? []).filter((name) => !locations.some((one) => one.name === name));
   if (only === undefined && (chosen.length === 0 || missing.length > 0))
@@ -63,14 +95,16 @@ function plan(given: Input, { locations, only }: Seen, situation: Situation): Pl
     };
   const items =
     given.state === 'read-only'
-      ? chosen.flatMap((one) =>
-          holdItems(
-            heldOf(one),
-            'ReadOnly',
-            'no backup in it expires or is deleted. No new one is made there, of any namespace',
-            situation,
-          ),
-        )
+      ? chosen
+          .filter((one) => guardsOf(one, unfinished, situation).length === 0)
+          .flatMap((one) =>
+            holdItems(
+              heldOf(one),
+              'ReadOnly',
+              'no backup in it expires or is deleted. No new one is made there, of any namespace',
+              situation,
+            ),
+          )
       : chosen.flatMap((one) => releaseItems(heldOf(one), situation));
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
@@ -80,6 +114,14 @@ function plan(given: Input, { locations, only }: Seen, situation: Situation): Pl
         : mindOf(operatedAgain(chosen.map(heldOf)));
     return { effect: 'changes', items: wanted, ...found };
   }
+  const guards = chosen.flatMap((one) => guardsOf(one, unfinished, situation));
+  if (guards.length > 0)
+    return {
+      effect: 'blocked',
+      because: `Velero still writes backup ${guards.map(({ object }) => object).join(', ')}. If its storage becomes read-only now, that backup may fail, and its volumes cannot be restored`,
+      next: [`wait until it has ended, and resume: kubectl get backups.velero.io -n ${given.veleroNamespace}`],
+      guards,
+    };
   const because =
     given.state === 'read-only' ? 'are read-only' : `are as drctl found them${leftHeld(chosen.map(heldOf), situation)}`;
   const held = chosen.map(heldOf);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { veleroLocation } from '../../../src/actions/velero/location.ts';
 import type { Situation } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { Hub } from '../argocd/hub.ts';
+import { guardsOf, Hub, overriding } from '../argocd/hub.ts';
 import { planIn } from '../planning.ts';
 
 const cluster = { uid: 'east-0000-1111', servers: [], hasArgocd: false };
@@ -30,3 +30,20 @@ it('a backup location stays read-only until both of two runs that go at once hav
   await carryOut('as-before', first);
   expect(hub.find('default')['spec']).toEqual({ accessMode: 'ReadWrite' });
 });
+
+it.each(['InProgress', 'WaitingForPluginOperations', 'WaitingForPluginOperationsPartiallyFailed'])(
+  'the location of a backup that is %s stays writable until a person gives that backup up, and the others do not wait',
+  async (phase) => {
+    const other = { ...location, metadata: { ...location.metadata, name: 'other' } };
+    const metadata = { name: 'nightly', namespace: 'velero' };
+    const backup = { ...location, kind: 'Backup', metadata, spec: { storageLocation: 'default' }, status: { phase } };
+    const plan = (objects: KubeObject[], who = {}) => planIn(veleroLocation, { state: 'read-only' }, { objects }, who);
+    expect(await plan([location, other, backup])).toMatchObject({
+      items: [{ changes: [{ object: { name: 'other' } }] }],
+    });
+    const blocked = await plan([location, backup]);
+    expect(guardsOf(blocked)).toMatchObject([{ name: 'unfinished-backup', object: 'nightly' }]);
+    expect((await plan([location, backup], overriding(blocked, 'unfinished-backup:nightly'))).effect).toBe('changes');
+    expect((await plan([location, { ...backup, status: { phase: 'Completed' } }])).effect).toBe('changes');
+  },
+);
