@@ -245,15 +245,18 @@ function keyOf(application: string): string {
 }
 
 function setItem(
-  { applications, sets, emptySets }: ArgoSurvey,
+  { applications, sets, emptySets, healers }: ArgoSurvey,
   shared: Doubt | undefined,
   situation: Situation,
 ): Item | undefined {
   if (!sets || !(emptySets.length > 0 || applications.some(({ set }) => set !== undefined))) return undefined;
   const key = `Deployment ${sets.name}`;
   if (sets.replicas > 0) {
-    const because = shared?.because ?? 'it writes its Applications anew at each look';
-    return { key, changes: [stopSets(sets, situation)], ready: shared ? 0 : 1, because };
+    // one that a set makes can be frozen only after the controller has stopped
+    const healer = healers.some(({ set }) => set !== undefined) ? undefined : healers.find(({ acts }) => acts);
+    const held = shared?.because ?? (healer && `waits for Application ${healer.name}, which would start it again`);
+    const because = held ?? 'it writes its Applications anew at each look';
+    return { key, changes: [stopSets(sets, situation)], ready: held === undefined ? 1 : 0, because };
   }
   if (sets.holders && !sets.holders.joined && situation.cluster) {
     const change = joinHold(controllerRef(sets, situation.endpoint), sets.annotations, sets.holders, situation);

@@ -112,6 +112,8 @@ export interface ArgoSurvey {
   readonly applications: readonly ApplicationFacts[];
   /** Those among them that are there only because they deploy the ApplicationSet controller, and would start it again. */
   readonly keepers: readonly string[];
+  /** All that deploy that controller, with those above them. */
+  readonly healers: readonly ApplicationFacts[];
   /** They would be in scope if the cluster that they deploy to were the target's, and nobody can tell. */
   readonly undecided: readonly ApplicationFacts[];
   /** All that there are. */
@@ -171,6 +173,7 @@ export async function surveyArgo(
   return {
     applications: rootsFirst(withParents([...keepers, ...meant], all)),
     keepers: withParents(keepers, all).flatMap(({ name }) => (meant.some((one) => one.name === name) ? [] : name)),
+    healers: withParents(keepers, all),
     rivals: [
       ...(chosen.some(({ set }) => set !== undefined) ? moreSets : []),
       ...(await rivalsOf(chosen, kube, namespace, situation)),

@@ -194,7 +194,10 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
 
 /** Nobody can tell any more whether drctl did that: its note may have been removed. */
 function byHandOnly(applications: readonly ApplicationFacts[]): { readonly mind?: string } {
-  const names = applications.flatMap(({ name, acts, frozen }) => (acts || frozen !== undefined ? [] : [name]));
+  // of one that a set makes, that set decides: it may start the syncs itself
+  const names = applications.flatMap(({ name, acts, frozen, set }) =>
+    acts || (frozen ?? set) !== undefined ? [] : [name],
+  );
   const [first] = names;
   if (first === undefined) return {};
   const more = names.length === 1 ? '' : ` and ${names.length - 1} more`;

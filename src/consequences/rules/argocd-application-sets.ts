@@ -4,7 +4,7 @@ import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
-import { ARGO, cascades, PLACE, prunedOnceStarted } from './argocd-applications.ts';
+import { ARGO, PLACE, prunedOnceStarted } from './argocd-applications.ts';
 import { orphansIn } from './argocd-resources.ts';
 import { switchedOnBy, templatesOf } from './argocd-templates.ts';
 import { dataInReach } from './reach.ts';
@@ -90,6 +90,12 @@ function madeWith({ object }: Thing): unknown {
 
 /** Its Applications that its lists no longer name: they go when its controller looks. Undefined: nobody can tell. */
 function leftOver(set: Thing, view: ClusterView): Reaction[] | undefined {
+  // with `deletionOrder: Reverse` or its finalizer, it is the controller that deletes the Applications (argo-cd docs: applicationset/Progressive-Syncs)
+  if (set.object.metadata.deletionTimestamp !== undefined)
+    return view.ownedBy(set.object.metadata.uid).map((thing) => ({
+      thing,
+      through: `${nameOf(set)} is being deleted, and deletes it once its controller runs`,
+    }));
   const names = templatesOf(set);
   if (!names) return undefined;
   const through = `${nameOf(set)} no longer names it, and deletes it once its controller runs`;
@@ -114,8 +120,8 @@ function rewritten(set: Thing, view: ClusterView): Reaction[] {
     )
     .flatMap((thing) => [
       { thing, through, may: true as const },
-      // without a finalizer nothing goes with it, but it prunes what its new source does not have
-      ...(cascades(thing) || !prunes(set) ? [] : dataInReach([thing], view)).map((data) => ({
+      // a sync of its new source can delete what does not go with it, such as the claims of a StatefulSet that gets smaller
+      ...dataInReach([thing], view).map((data) => ({
         thing: data,
         through,
         guess: true as const,

@@ -84,7 +84,11 @@ function gitText(one: Thing): string {
 function reachOfStart(event: ObjectEvent, view: ClusterView): readonly Thing[] | undefined {
   if (startsArgocd(event))
     return view.ofKind(ARGO, 'Application').flatMap((one) => (syncs(one) ? throughSync(one, view) : []));
-  if (!startedBy(event).includes('argocd-applicationset-controller')) return undefined;
+  return startedBy(event).includes('argocd-applicationset-controller') ? reachOfSets(view) : undefined;
+}
+
+/** What the controller of ApplicationSets may delete when it starts. */
+function reachOfSets(view: ClusterView): readonly Thing[] {
   return view
     .ofKind(ARGO, 'ApplicationSet')
     .flatMap((set) =>
@@ -92,11 +96,41 @@ function reachOfStart(event: ObjectEvent, view: ClusterView): readonly Thing[] |
         ? [
             ...switchedOnBy(set, view),
             ...trimmedBy(set, view),
+            ...unsettledBy(set, view),
             ...(lacksOne(set, view) ? leftBehind(view).map(({ thing }) => thing) : []),
           ]
         : [set],
     )
     .flatMap((one) => dataInReach([one], view));
+}
+
+/**
+ * Its Applications that the controller does not simply leave as they are. It writes each field of the template, and with a `strategy` it starts
+ * syncs itself (argo-cd docs: applicationset/Progressive-Syncs). Where they deploy what, the rule of ApplicationSets compares.
+ */
+function unsettledBy(set: Thing, view: ClusterView): readonly Thing[] {
+  const owned = view.ownedBy(set.object.metadata.uid);
+  const isRolling = (textAt(set.object, 'spec', 'strategy', 'type') ?? 'AllAtOnce') !== 'AllAtOnce';
+  if (isRolling || set.object.metadata.deletionTimestamp !== undefined) return owned;
+  const templates = templatesOf(set);
+  return owned.filter(({ object }) => {
+    const template = templates?.get(object.metadata.name);
+    // without auto-sync in the template, it only takes that away
+    const withSync = fieldOf(template, 'spec', 'syncPolicy', 'automated') !== undefined;
+    return template === undefined || !isDeepStrictEqual(settingsOf(template, withSync), settingsOf(object, withSync));
+  });
+}
+
+/** All that an Application says beside where it deploys what. */
+function settingsOf(application: unknown, withSync: boolean): unknown {
+  const spec = fieldOf(application, 'spec');
+  if (!isJsonObject(spec)) return [];
+  const { automated = null, ...policy } = isJsonObject(spec['syncPolicy']) ? spec['syncPolicy'] : {};
+  const rest = Object.fromEntries(Object.entries(spec).filter(([key]) => !PLACE.includes(key)));
+  return [
+    saidIn({ ...rest, syncPolicy: { ...policy, ...(withSync && { automated }) } }),
+    listAt(spec, 'ignoreDifferences'),
+  ];
 }
 
 function lacksOne(set: Thing, view: ClusterView): boolean {
@@ -151,7 +185,19 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
 
 /** A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. */
 function throughSync(application: Thing, view: ClusterView): readonly Thing[] {
-  return [...dataInReach([application], view), ...dataElsewhere(application, view)];
+  const bySets = maySetControllerStart(application) ? reachOfSets(view) : [];
+  return [...dataInReach([application], view), ...dataElsewhere(application, view), ...bySets];
+}
+
+/** It deploys the controller of ApplicationSets, and a sync may write the replicas back that a freeze has taken away. */
+function maySetControllerStart({ object }: Thing): boolean {
+  const ignores = listAt(object, 'spec', 'ignoreDifferences').length > 0;
+  return listAt(object, 'status', 'resources').some(
+    (one) =>
+      textAt(one, 'kind') === 'Deployment' &&
+      /applicationset/.test(textAt(one, 'name') ?? '') &&
+      (ignores || textAt(one, 'status') !== 'Synced'),
+  );
 }
 
 /** Those that it has made, where it writes them otherwise; and those of others that bear a name which it gives now. */

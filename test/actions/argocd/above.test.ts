@@ -107,3 +107,17 @@ it('ends a sync that waits for a Job', async () => {
   const planned = await new Hub(hanging('Job')).plan('freeze', ALL, of('east'));
   expect(JSON.stringify(itemsOf(planned))).toContain('Terminating');
 });
+
+it('freezes the Application that heals the ApplicationSet controller before it stops that controller', async () => {
+  const resources = [{ group: 'apps', kind: 'Deployment', name: SETS, namespace: 'argocd' }];
+  const hub = new Hub(
+    controller(SETS, 'Deployment'),
+    app('self', { namespace: 'argocd', status: { resources } }),
+    app('shop', { server: EAST, set: 'apps' }),
+  );
+  const ready = itemsOf(await hub.plan('freeze', ALL, of('east'))).filter((one) => one.ready > 0);
+  expect(ready.map(({ key }) => key)).toEqual(['Application self']);
+  await hub.carryOut('freeze', ALL, of('east'));
+  expect(hub.acting).toEqual([]);
+  expect(hub.find(SETS)['spec']).toEqual({ replicas: 0 });
+});
