@@ -148,7 +148,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   for (const one of applications) {
     const isAsked = shared !== undefined && survey.keepers.includes(one.name);
     const waitsFor = isAsked && sets ? { key: sets.key, because: shared.because } : heldBackBy(one, moving, sets);
-    const above = one.terminating ? one.parents.find((name) => deleting.has(name)) : undefined;
+    const above = deleterAbove(one, deleting, sets && !shared ? survey.endingSets : []);
     const item = applicationItem(one, survey, waitsFor?.because, situation);
     if (!item) continue;
     moving.add(one.name);
@@ -202,9 +202,21 @@ function isDeleting(one: ApplicationFacts): boolean {
   return (one.terminating && one.cascades) || (isRunning(one) && fieldOf(one.operation, 'sync', 'prune') === true);
 }
 
+/** Who waits for this Application to be gone, to delete the next object. `sets` are those whose controller is about to stop. */
+function deleterAbove(
+  one: ApplicationFacts,
+  deleting: ReadonlySet<string>,
+  sets: readonly string[],
+): string | undefined {
+  if (!one.terminating) return undefined;
+  const parent = one.parents.find((name) => deleting.has(name));
+  if (parent !== undefined) return `Application ${parent}`;
+  return sets.includes(one.set ?? '') ? `ApplicationSet ${one.set ?? ''}` : undefined;
+}
+
 /** Without its finalizer an Application is gone at once. One above it that waited for that would delete its other objects. */
 function waitingItem(item: Item, above: string): Item {
-  return { ...item, ready: 0, because: `waits for Application ${above} above it, which would go on deleting` };
+  return { ...item, ready: 0, because: `waits for ${above} above it, which would go on deleting` };
 }
 
 /** One question at a time: a yes to stop a controller says nothing about which cluster this is. */

@@ -112,6 +112,8 @@ export interface ArgoSurvey {
   readonly applications: readonly ApplicationFacts[];
   /** Those among them that are there only because they deploy the ApplicationSet controller, and would start it again. */
   readonly keepers: readonly string[];
+  /** ApplicationSets that are being deleted, and delete their Applications one after the other. */
+  readonly endingSets: readonly string[];
   /** All that deploy that controller, with those above them. */
   readonly healers: readonly ApplicationFacts[];
   /** They would be in scope if the cluster that they deploy to were the target's, and nobody can tell. */
@@ -173,6 +175,7 @@ export async function surveyArgo(
   return {
     applications: rootsFirst(withParents([...keepers, ...meant], all)),
     keepers: withParents(keepers, all).flatMap(({ name }) => (meant.some((one) => one.name === name) ? [] : name)),
+    endingSets: generators.filter(deletesInOrder).map(({ metadata }) => metadata.name),
     healers: withParents(keepers, all),
     rivals: [
       ...(chosen.some(({ set }) => set !== undefined) ? moreSets : []),
@@ -323,6 +326,10 @@ function factsOf(
 function isInTheWay(operation: unknown): boolean {
   const isOwn = textAt(operation, 'initiatedBy', 'username') === OPERATOR;
   return isJsonObject(operation) && (!isOwn || fieldOf(operation, 'sync', 'prune') === true);
+}
+
+function deletesInOrder(set: KubeObject): boolean {
+  return set.metadata.deletionTimestamp !== undefined && textAt(set, 'spec', 'strategy', 'deletionOrder') === 'Reverse';
 }
 
 function servingHooksOf(application: KubeObject): string[] {

@@ -121,3 +121,24 @@ it('freezes the Application that heals the ApplicationSet controller before it s
   expect(hub.acting).toEqual([]);
   expect(hub.find(SETS)['spec']).toEqual({ replicas: 0 });
 });
+
+it('lets an Application go only when its set, which deletes one after the other, cannot take the next', async () => {
+  const deletionTimestamp = '2026-12-17T18:00:00Z';
+  const set = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'ApplicationSet',
+    metadata: { name: 'apps', namespace: 'argocd', deletionTimestamp },
+    spec: { strategy: { deletionOrder: 'Reverse' } },
+  };
+  const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+  const hub = new Hub(
+    controller(SETS, 'Deployment'),
+    set,
+    marked(app('shop', { server: EAST, set: 'apps' }), { deletionTimestamp, finalizers }),
+  );
+  const ready = async () => itemsOf(await hub.plan('freeze', ALL, of('east'))).filter((one) => one.ready > 0);
+  const first = await ready();
+  expect(first.map(({ key }) => key)).toEqual([`Deployment ${SETS}`]);
+  for (const change of first.flatMap(({ changes }) => changes)) hub.write(change);
+  expect((await ready()).map(({ key }) => key)).toEqual(['Application shop']);
+});
