@@ -40,7 +40,7 @@ export function judged(claims: readonly Thing[], seen: Seen): Judged {
   }
   if (!oldest) return { isCopied: true, isSafe: true, text: '' };
   const age = `${oldest.by}, is ${formatDuration(Math.max(0, seen.view.now - oldest.at))} old`;
-  const young = missing.length === 0 ? '' : ` ${missing.length} of them ${missing.length === 1 ? 'is' : 'are'} newer than that, without a copy yet: ${namesOf(missing)}.`; // prettier-ignore
+  const young = missing.length === 0 ? '' : ` ${counted(missing.length, 'newer disk')} ${missing.length === 1 ? 'has' : 'have'} no copy yet: ${namesOf(missing)}.`; // prettier-ignore
   const text = `${claims.length === 1 ? 'Its newest copy' : 'The oldest of their copies'}, ${age}.${young}`;
   const doubt = found.map(({ copy }) => copy?.doubt).find((one) => one !== undefined);
   if (doubt === undefined) return { isCopied: isRecent, isSafe: isRecent, text };
@@ -205,7 +205,7 @@ function whyNot(claim: Thing, { backups, view, snapshots, copies }: Seen): strin
     return `No backup of claim ${name} is known here that would outlive the namespace.${why}${more}`;
   }
   const its = `The newest backup of ${namespace}, ${newest.name},`;
-  if (newest.isForeign) return `${its} does not seem to be made on this cluster, and may have the data of another one.`;
+  if (newest.isForeign) return `${its} was probably made on another cluster, and may have the data of that cluster.`;
   if (newest.broken.has(keyOfClaim(claim))) return `${its} has not copied claim ${name}: that part did not complete.`;
   if (newest.disks === 0) return `${its} has no copy of any disk.`;
   if (newest.trouble !== undefined) return `${its} cannot be restored: ${newest.trouble}.`;

@@ -52,7 +52,7 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
       });
     const namespace = flags['job-namespace'] ?? 'drctl';
     if (!/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace))
-      throw new DrctlError('BadUsage', 'user', `--job-namespace ${namespace} is no name of a namespace`, {
+      throw new DrctlError('BadUsage', 'user', `--job-namespace ${namespace} is not a valid name for a namespace`, {
         nextSteps: ['use small letters, digits and hyphens: --job-namespace drctl'],
       });
     const place = flags.context === undefined ? undefined : { context: flags.context };

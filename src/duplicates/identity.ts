@@ -99,7 +99,9 @@ export function homeOf({ file, owner }: Pick<Manifest, 'file' | 'owner'>): strin
 /** As a person knows the cluster of an owner: its folder, or its destination. Empty where the input tells of one cluster only. */
 export function clusterNameOf({ owner }: Manifest): string {
   const { server, sharedServer } = owner?.oneOf ?? owner ?? {};
-  return owner?.home || (sharedServer === undefined ? server : 'clusters of its set') || owner?.cluster || '';
+  return (
+    owner?.home || (sharedServer === undefined ? server : 'clusters of its ApplicationSet') || owner?.cluster || ''
+  );
 }
 
 export function homeFolder(file: string): string {

@@ -154,7 +154,7 @@ interface Attempt {
   readonly isRefused: boolean;
 }
 
-/** An old copy of an owner stops nobody. */
+/** An old copy of an owner that cannot be built does not make the live owner stuck. */
 function troubleAmong(attempts: readonly Attempt[], { layout }: Parts): Pick<Placement, 'stuck' | 'idle'> {
   const live = [...Map.groupBy(attempts, ({ deployment }) => readFrom(deployment)).values()].flatMap(likeliestAmong);
   return {

@@ -299,7 +299,7 @@ describe('a copy that is none', () => {
       });
     const theirs = make('velero.io/v1 BackupStorageLocation velero/theirs', { spec: { accessMode: 'ReadOnly' } });
     const own = backup('own', ['wiki'], { startTimestamp: '2026-11-19T02:00:00Z' });
-    const foreign = [expect.stringContaining('does not seem to be made on this cluster')];
+    const foreign = [expect.stringContaining('was probably made on another cluster')];
     expect(await dangersIn(...disk('shop/a'), theirs, found({ storageLocation: 'theirs' }))).toEqual(foreign);
     expect(await dangersIn(...disk('shop/a'), found({}, { 'velero.io/schedule-name': 'theirs' }))).toEqual(foreign);
     expect(await dangersIn(...disk('shop/a'), own, found())).toEqual(foreign);

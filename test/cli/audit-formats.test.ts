@@ -108,3 +108,8 @@ it('each format names a disk that has no copy yet', () => {
     expect(text).toContain('No copy yet: claim shop/new');
   expect(auditPrometheus(young, 0)).toContain('drctl_audit_young_disks{context="prod"} 1');
 });
+
+it('text: a cluster without claims gets no word about its disks', () => {
+  const empty = { ...found, weaknesses: [], accepted: [], unseen: [], looked: { namespaces: 4, claims: 0 } };
+  expect(auditText(empty, 80)).toContain('Nothing was found. There is no claim, so no disk was judged.');
+});

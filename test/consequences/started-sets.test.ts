@@ -15,11 +15,15 @@ interface World {
   readonly set?: JsonObject;
   readonly template?: JsonObject;
   readonly app?: JsonObject;
+  readonly annotations?: Record<string, string>;
   readonly deletionTimestamp?: string;
 }
 
 /** A set with one Application, which has the finalizer. Without a wish, the two agree. */
-function world({ set, template, app = {}, ...more }: World, policy: 'Delete' | 'Retain' = 'Delete'): KubeObject[] {
+function world(
+  { set, template, app = {}, annotations = {}, ...more }: World,
+  policy: 'Delete' | 'Retain' = 'Delete',
+): KubeObject[] {
   const generators = [{ list: { elements: [{ name: 'shop' }] } }];
   const spec = {
     generators,
@@ -28,10 +32,11 @@ function world({ set, template, app = {}, ...more }: World, policy: 'Delete' | '
   };
   const owner = make('argoproj.io/v1alpha1 ApplicationSet argocd/teams', { spec });
   const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+  const made = application({ spec: app, finalizers, owners: [owner] });
   return [
     controller,
     { ...owner, metadata: { ...owner.metadata, ...more } },
-    application({ spec: app, finalizers, owners: [owner] }),
+    { ...made, metadata: { ...made.metadata, annotations } },
     ...claimed('uploads', policy),
   ];
 }
@@ -45,6 +50,20 @@ describe('the start of the ApplicationSet controller', () => {
     ['the template has another revision', { template: { source: { path: 'shop', targetRevision: 'v2' } } }],
     ['the template no longer ignores a difference', { app: IGNORES }],
     ['the template has a sync option', { template: { syncPolicy: { syncOptions: ['Replace=true'] } } }],
+    [
+      'somebody has told Argo CD to skip the Application',
+      { annotations: { 'argocd.argoproj.io/skip-reconcile': 'true' } },
+    ],
+    [
+      'its generator has a sync policy of its own',
+      {
+        set: {
+          generators: [
+            { list: { elements: [{ name: 'shop' }], template: { spec: { syncPolicy: { automated: {} } } } } },
+          ],
+        },
+      },
+    ],
     ['the template has a field that drctl does not know', { template: { somethingNew: true } }],
   ])('may cost a disk where %s', (_, wish) => {
     expect(dangersIn(after(world(wish), start))).toEqual([expect.stringContaining('shop/uploads')]);
@@ -66,5 +85,12 @@ describe('the start of the ApplicationSet controller', () => {
     });
     const objects = [self, ...world({ set: { generators: [] } })];
     expect(dangersIn(after(objects, patching(self, { operation: { sync: {} } })))).toHaveLength(dangers);
+    // a parent gives that Application its auto-sync back
+    const child = { group: 'argoproj.io', version: 'v1alpha1', kind: 'Application', namespace: 'argocd', name: 'self' };
+    const root = make('argoproj.io/v1alpha1 Application argocd/root', {
+      spec: { destination: { namespace: 'argocd' } },
+      status: { sync: { status: 'OutOfSync' }, resources: [{ ...child, status: 'OutOfSync' }] },
+    });
+    expect(dangersIn(after([root, ...objects], patching(root, { operation: { sync: {} } })))).toHaveLength(dangers);
   });
 });

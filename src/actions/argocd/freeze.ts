@@ -264,7 +264,7 @@ function setItem(
   if (!sets || !(emptySets.length > 0 || applications.some(({ set }) => set !== undefined))) return undefined;
   const key = `Deployment ${sets.name}`;
   if (sets.replicas > 0) {
-    // one that a set makes can be frozen only after the controller has stopped
+    // if a set makes one of them, the controller must stop first: it would switch sync on again
     const healer = healers.some(({ set }) => set !== undefined) ? undefined : healers.find(({ acts }) => acts);
     const held = shared?.because ?? (healer && `waits for Application ${healer.name}, which would start it again`);
     const because = held ?? 'it writes its Applications anew at each look';

@@ -18,7 +18,7 @@ export function hookDoubts(applications: readonly ApplicationFacts[], situation:
       overridable: true,
       means: 'to go on while that sync runs. It can still apply and prune what Git says',
     };
-    const because = `a sync of Application ${name} waits for its hook ${servingHooks.join(', ')}. drctl does not end it, since Argo CD would delete that hook. Get the hook to be ready, so that the sync ends`;
+    const because = `a sync of Application ${name} waits for its hook ${servingHooks.join(', ')}. drctl does not end it, since Argo CD would delete that hook. The sync goes on when the hook is ready`;
     return isOverridden(guard, situation) ? [] : [{ guards: [guard], because }];
   });
 }

@@ -114,7 +114,7 @@ export interface ArgoSurvey {
   readonly keepers: readonly string[];
   /** ApplicationSets that are being deleted, and delete their Applications one after the other. */
   readonly endingSets: readonly string[];
-  /** All that deploy that controller, with those above them. */
+  /** All Applications that deploy the ApplicationSet controller, and their parents. */
   readonly healers: readonly ApplicationFacts[];
   /** They would be in scope if the cluster that they deploy to were the target's, and nobody can tell. */
   readonly undecided: readonly ApplicationFacts[];

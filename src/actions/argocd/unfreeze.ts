@@ -194,7 +194,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
 
 /** Nobody can tell any more whether drctl did that: its note may have been removed. */
 function byHandOnly(applications: readonly ApplicationFacts[]): { readonly mind?: string } {
-  // of one that a set makes, that set decides: it may start the syncs itself
+  // an ApplicationSet may start the syncs of its Applications itself
   const names = applications.flatMap(({ name, acts, frozen, set }) =>
     acts || (frozen ?? set) !== undefined ? [] : [name],
   );

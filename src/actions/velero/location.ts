@@ -29,7 +29,7 @@ type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly locations: readonly LocationFacts[];
-  /** Read only before a location is made read-only. */
+  /** Backups that Velero still writes. Empty unless a location is about to become read-only. */
   readonly unfinished: readonly BackupFacts[];
   readonly only?: readonly string[];
 }
@@ -106,19 +106,23 @@ function plan(given: Input, { locations, unfinished, only }: Seen, situation: Si
             ),
           )
       : chosen.flatMap((one) => releaseItems(heldOf(one), situation));
+  const guards = chosen.flatMap((one) => guardsOf(one, unfinished, situation));
+  const writing = `Velero still writes backup ${guards.map(({ object }) => object).join(', ')}`;
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
     const found =
       given.state === 'as-before'
         ? { because: releaseWords(chosen.map(heldOf), situation) }
-        : mindOf(operatedAgain(chosen.map(heldOf)));
+        : mindOf(
+            guards.length > 0 ? `${writing}. The run stops before it makes that storage read-only` : undefined,
+            operatedAgain(chosen.map(heldOf)),
+          );
     return { effect: 'changes', items: wanted, ...found };
   }
-  const guards = chosen.flatMap((one) => guardsOf(one, unfinished, situation));
   if (guards.length > 0)
     return {
       effect: 'blocked',
-      because: `Velero still writes backup ${guards.map(({ object }) => object).join(', ')}. If its storage becomes read-only now, that backup may fail, and its volumes cannot be restored`,
+      because: `${writing}. If its storage becomes read-only now, that backup may fail, and its volumes cannot be restored`,
       next: [`wait until it has ended, and resume: kubectl get backups.velero.io -n ${given.veleroNamespace}`],
       guards,
     };

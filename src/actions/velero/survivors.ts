@@ -42,8 +42,8 @@ export async function survivorsOf(
 }
 
 /**
- * Undefined where none of these volumes keeps the backup from being restored. What a restore that failed has left is a copy of
- * its backup, and no better than that.
+ * Undefined where none of these volumes keeps the backup from being restored. A failed restore can leave volumes.
+ * They are copies of its backup, and have no newer data.
  */
 export function refusalBeside(
   survivors: readonly Survivor[],
@@ -68,13 +68,13 @@ export function refusalBeside(
   };
 }
 
-/** Velero waits ten minutes for such a PersistentVolume to go, and then fails (velero: pkg/restore, `shouldRestore`). */
+/** Velero waits for such a PersistentVolume to go, by default for ten minutes (velero: pkg/restore, `shouldRestore`). */
 function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
   const names = unused.map(({ name }) => name).join(' ');
   const retain = `kubectl patch pv ${names} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
   return {
     effect: 'blocked',
-    because: `an earlier restore has left ${counted(unused.length, 'PersistentVolume')} without a claim, made from backup ${unused[0]?.restoredFrom ?? ''}. Velero cannot restore the claims beside that`,
+    because: `an earlier restore has left ${counted(unused.length, 'PersistentVolume')} without a claim, made from backup ${unused[0]?.restoredFrom ?? ''}. Velero cannot restore a claim while its PersistentVolume is left`,
     next: [`keep the disks, remove the objects, and resume: ${retain} && kubectl delete pv ${names}`],
     evidence: [evidence],
   };

@@ -52,7 +52,7 @@ function weaknessOf(namespace: string, stake: string, lost: readonly Thing[], se
   const by = seen.accidents.flatMap((accident) => {
     const names = accident.deletes.filter((one) => one.isLost && one.namespace === namespace).map(({ name }) => name);
     const { size } = new Set(names);
-    const which = size === 1 && lost.length > 1 ? `, that of ${names[0] ?? ''}` : '';
+    const which = size === 1 && lost.length > 1 ? ` (${names[0] ?? ''})` : '';
     return size === 0 ? [] : [`${accident.text}: ${counted(size, 'disk')}${which}`];
   });
   // a copy of late, and nobody who deletes it but on purpose

@@ -7,7 +7,7 @@ const textOf = (one: Weakness): string =>
 
 const ruleOf = ({ id }: Weakness): string => id.split(' ')[0] ?? id;
 
-/** What fails nothing, and is no all-clear either. */
+/** Things that a reader must know, although they do not fail the audit. */
 function notesOf({ extra, young }: AuditedCluster): string[] {
   return [
     ...extra.map((text) => `Not seen: ${text}`),

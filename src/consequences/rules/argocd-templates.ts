@@ -32,7 +32,9 @@ export function isFullyKnown(set: Thing): boolean {
   const extras = listAt(set.object, 'spec', 'generators').flatMap((one) => [
     fieldOf(one, 'selector'),
     fieldOf(one, 'list', 'elementsYaml'),
-    ...['source', 'sources'].map((field) => fieldOf(one, 'list', 'template', 'spec', field)),
+    ...['source', 'sources', 'syncPolicy', 'ignoreDifferences'].map((field) =>
+      fieldOf(one, 'list', 'template', 'spec', field),
+    ),
   ]);
   return !JSON.stringify(places).includes('{{') && !extras.some(Boolean);
 }

@@ -11,7 +11,7 @@ import { isAtRest, isCompared, syncs } from './argocd-comparison.ts';
 import { isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
-import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
+import { allBelow, dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
 import { bringsDeployers, claimsBeside, prunedAfterRestore } from './restores.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
@@ -105,8 +105,8 @@ function reachOfSets(view: ClusterView): readonly Thing[] {
 }
 
 /**
- * Its Applications that the controller does not simply leave as they are. It writes each field of the template, and with a `strategy` it starts
- * syncs itself (argo-cd docs: applicationset/Progressive-Syncs). Where they deploy what, the rule of ApplicationSets compares.
+ * The Applications that the controller will change or sync. It writes each field of the template, and with a `strategy` it starts syncs itself
+ * (argo-cd docs: applicationset/Progressive-Syncs). The rule of ApplicationSets compares their source and destination.
  */
 function unsettledBy(set: Thing, view: ClusterView): readonly Thing[] {
   const owned = view.ownedBy(set.object.metadata.uid);
@@ -121,7 +121,7 @@ function unsettledBy(set: Thing, view: ClusterView): readonly Thing[] {
   });
 }
 
-/** All that an Application says beside where it deploys what. */
+/** All settings of an Application but its source, destination and project. The controller also removes annotations that the template lacks. */
 function settingsOf(application: unknown, withSync: boolean): unknown {
   const spec = fieldOf(application, 'spec');
   if (!isJsonObject(spec)) return [];
@@ -130,6 +130,7 @@ function settingsOf(application: unknown, withSync: boolean): unknown {
   return [
     saidIn({ ...rest, syncPolicy: { ...policy, ...(withSync && { automated }) } }),
     listAt(spec, 'ignoreDifferences'),
+    argoAnnotationsOf(application),
   ];
 }
 
@@ -185,7 +186,7 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
 
 /** A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. */
 function throughSync(application: Thing, view: ClusterView): readonly Thing[] {
-  const bySets = maySetControllerStart(application) ? reachOfSets(view) : [];
+  const bySets = allBelow([application], view).some(maySetControllerStart) ? reachOfSets(view) : [];
   return [...dataInReach([application], view), ...dataElsewhere(application, view), ...bySets];
 }
 
@@ -269,19 +270,27 @@ const HARMLESS = new Set([
 
 /** What decides over deletions, without what is known to be harmless. */
 function tellingOf({ object }: Thing): unknown {
-  const { kind, metadata } = object;
+  const { kind } = object;
   if (kind === 'ConfigMap')
     return Object.entries(fieldOf(object, 'data') ?? {})
       .filter(([key]) => /^resource\.|^controller\./.test(key))
       .toSorted(byKey);
   if (PROGRAMS.has(kind)) return fieldOf(object, 'spec', 'template', 'spec');
-  const words = Object.entries(metadata.annotations ?? {}).filter(
-    ([key]) => key.startsWith('argocd.argoproj.io/') && !key.endsWith('/refresh'),
-  );
   // `automated: {}` says a lot, although it is empty
   const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
   const acts = isJsonObject(automated) && automated['enabled'] !== false;
-  return [words.toSorted(byKey), saidIn(fieldOf(object, 'spec') as Json), fieldOf(object, 'operation') ?? null, acts];
+  return [
+    argoAnnotationsOf(object),
+    saidIn(fieldOf(object, 'spec') as Json),
+    fieldOf(object, 'operation') ?? null,
+    acts,
+  ];
+}
+
+function argoAnnotationsOf(object: unknown): unknown {
+  return Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {})
+    .filter(([key]) => key.startsWith('argocd.argoproj.io/') && !key.endsWith('/refresh'))
+    .toSorted(byKey);
 }
 
 /** Without harmless fields, and without what is empty. */

@@ -151,7 +151,8 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;
 }
 
-function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
+/** These objects, and all that they deploy or own, at any depth. */
+export function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
   const found = new Map(tops.map((one) => [keyOf(one), one]));
   // a Map also gives what is added while it is read
   for (const one of found.values())

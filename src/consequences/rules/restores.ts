@@ -30,7 +30,7 @@ export function claimsBeside(restore: Thing, view: ClusterView): Thing[] {
     .filter(({ object }) => restoresInto(restore, object.metadata.namespace));
 }
 
-/** Whether it names a deployer, or may have one: its namespace has deployers, had one that marked something, or is called as theirs are. */
+/** Whether it may bring a deployer back: it names such a resource, or it restores a namespace in which deployers usually live or have lived. */
 export function bringsDeployers(restore: Thing, view: ClusterView): boolean {
   const names = resourcesOf(restore);
   if (names.some((one) => DEPLOYERS.test(one))) return true;

@@ -40,6 +40,7 @@ it.each(['InProgress', 'WaitingForPluginOperations', 'WaitingForPluginOperations
     const plan = (objects: KubeObject[], who = {}) => planIn(veleroLocation, { state: 'read-only' }, { objects }, who);
     expect(await plan([location, other, backup])).toMatchObject({
       items: [{ changes: [{ object: { name: 'other' } }] }],
+      mind: expect.stringContaining('Velero still writes backup nightly') as string,
     });
     const blocked = await plan([location, backup]);
     expect(guardsOf(blocked)).toMatchObject([{ name: 'unfinished-backup', object: 'nightly' }]);
