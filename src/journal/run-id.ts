@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Clock } from '../ports/clock.ts';
 
-/** `20261121-0619-namespace-deleted-x7k2`: sorts by time, and can be read aloud over the phone. */
+/** `20261121-0619-namespace-deleted-x7k2`: it can be read aloud over the phone. It tells the minute, not the second. */
 export function newRunId(runbook: string, clock: Pick<Clock, 'now'>): string {
   const [date, time] = new Date(clock.now()).toISOString().split('T') as [string, string];
   const name = runbook
@@ -10,6 +10,22 @@ export function newRunId(runbook: string, clock: Pick<Clock, 'now'>): string {
     .replaceAll(/^-|-$/g, '')
     .slice(0, 60);
   return [date.replaceAll('-', ''), time.slice(0, 5).replace(':', ''), name || 'run', suffix()].join('-');
+}
+
+/** `20261121-0619`: the minute in which the run began. */
+export function minuteOf(run: string): string {
+  return run.slice(0, 'YYYYMMDD-HHMM'.length);
+}
+
+/** A run, and the time of the first line of its journal: empty where that cannot be read. */
+interface Begun {
+  readonly run: string;
+  readonly startedAt: string;
+}
+
+/** Sorts runs, the oldest first. Ids alone do not order the runs of one minute: their last letters are random. */
+export function byStart(one: Begun, other: Begun): number {
+  return minuteOf(one.run).localeCompare(minuteOf(other.run)) || one.startedAt.localeCompare(other.startedAt);
 }
 
 /** Without the characters that are taken for one another: 0 and o, 1 and l and i. */

@@ -1,10 +1,11 @@
 import { digestOf } from '../model/digest.ts';
 import { isDrctlError } from '../model/errors.ts';
 import { foldRun, type RunState } from '../journal/fold.ts';
+import { byStart, minuteOf } from '../journal/run-id.ts';
 import type { RunStore } from '../ports/run-store.ts';
 import type { Session } from './session.ts';
 
-/** The last run of this runbook with these parameters on this target and cluster, among the newest `most` runs. */
+/** The last run of this runbook with these parameters on this target and cluster, among about `most` newest runs. */
 export async function earlierRunOf(
   session: Pick<Session, 'runbook' | 'parameters' | 'target'>,
   kubeSystemUid: string | undefined,
@@ -12,8 +13,7 @@ export async function earlierRunOf(
   most = Infinity,
 ): Promise<RunState | undefined> {
   const parameters = digestOf(session.parameters);
-  for (const run of (await store.runs()).toReversed().slice(0, most)) {
-    const state = foldRun(await linesOf(run, store));
+  for await (const state of newestFirst(store, most)) {
     const { opened, outcome, steps } = state;
     // one that was declined, or given up before its first change, says nothing of the cluster
     if (!outcome.startsWith('succeeded') && Object.values(steps).every(({ changes }) => changes.length === 0)) continue;
@@ -26,6 +26,20 @@ export async function earlierRunOf(
       return state;
   }
   return undefined;
+}
+
+/** Reads one minute at a time, and each minute whole: only the journals tell the order within it. */
+async function* newestFirst(store: Pick<RunStore, 'runs' | 'read'>, most: number): AsyncGenerator<RunState> {
+  const runs = await store.runs();
+  for (const minute of new Set(runs.toReversed().slice(0, most).map(minuteOf))) {
+    const read = runs
+      .filter((run) => minuteOf(run) === minute)
+      .map(async (run) => {
+        const state = foldRun(await linesOf(run, store));
+        return { run, startedAt: state.openedAt ?? '', state };
+      });
+    for (const { state } of (await Promise.all(read)).toSorted(byStart).toReversed()) yield state;
+  }
 }
 
 /** A damaged old run must not keep anybody from planning: it is simply not counted. */

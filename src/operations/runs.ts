@@ -3,6 +3,7 @@ import { isOver, outcomeText } from '../model/outcome.ts';
 import { DrctlError, isDrctlError } from '../model/errors.ts';
 import type { Outcome } from '../model/journal.ts';
 import { foldRun, type RunState } from '../journal/fold.ts';
+import { byStart } from '../journal/run-id.ts';
 import type { Driver, RunDriver } from '../ports/run-store.ts';
 import type { Toolbox } from './toolbox.ts';
 
@@ -28,7 +29,7 @@ export interface RunSummary {
 /** Every run in the store, oldest first; one that cannot be read is listed with what is wrong. */
 export async function listRuns(tools: Pick<Toolbox, 'store'>): Promise<RunSummary[]> {
   const store = await tools.store();
-  return Promise.all(
+  const runs = await Promise.all(
     (await store.runs()).map(async (run): Promise<RunSummary> => {
       const driver = await store.driver(run);
       try {
@@ -49,6 +50,7 @@ export async function listRuns(tools: Pick<Toolbox, 'store'>): Promise<RunSummar
       }
     }),
   );
+  return runs.toSorted(byStart);
 }
 
 function summaryOf(run: string, state: RunState, held: RunDriver | undefined): RunSummary {
@@ -114,8 +116,7 @@ export async function findRun(
 
 /** The oldest first. */
 async function runsOn(target: string | undefined, tools: Pick<Toolbox, 'store'>): Promise<RunSummary[]> {
-  const runs = (await listRuns(tools)).filter((one) => target === undefined || one.target === target);
-  return runs.toSorted((one, other) => one.startedAt.localeCompare(other.startedAt));
+  return (await listRuns(tools)).filter((one) => target === undefined || one.target === target);
 }
 
 function noneUnfinished(where: string, last: RunSummary | undefined): DrctlError {

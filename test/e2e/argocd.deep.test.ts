@@ -223,7 +223,9 @@ ${steps}
     );
     const ran = await place.run(['run', restore, '--target', 'sandbox', '--json', '--yes'], { timeout: 60_000 });
     assertCode(ran, 4);
-    expect(JSON.stringify(await statusOf(place))).toContain(`were begun after the incident start (${newest}`);
+    expect(JSON.stringify(await statusOf(place))).toContain(
+      `${newest} was asked for by name, and it was begun after the incident start`,
+    );
     const restores = { group: 'velero.io', version: 'v1', resource: 'restores' };
     expect((await api.list(restores, { namespace: 'velero' })).items).toEqual([]);
   }, 240_000);
