@@ -7,7 +7,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import { counted } from '../model/counted.ts';
 import { formatDuration } from '../model/duration.ts';
 import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, mayBeSkipped, volumeOf } from './disks.ts';
-import { isLeftOut, isOptedOut } from './left-out.ts';
+import { isLeftOut, isOptedOut, lacksVolumes } from './left-out.ts';
 import { type Copy, databaseOf, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
 import { doubtOfStorage } from './served.ts';
@@ -74,6 +74,8 @@ function doubtOf(
   const key = keyOfClaim(claim);
   if (empty.has(key))
     return `Backup ${name} found claim ${claim.object.metadata.name} empty, and stored nothing of it. Look whether it is empty.`;
+  if (named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true && lacksVolumes(object))
+    return `Backup ${name} has the files, and no PersistentVolumes. A claim that is restored from it stays Pending.`;
   // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)
   if (fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has a volume policy, which may leave disks out: see velero backup describe --details.`;
@@ -200,7 +202,7 @@ function whyNot(claim: Thing, { backups, view, snapshots, copies }: Seen): strin
       .ofKind('snapshot.storage.k8s.io', 'VolumeSnapshot')
       .some(({ object }) => object.metadata.namespace === namespace && textAt(object, 'spec', 'source', 'persistentVolumeClaimName') === name); // prettier-ignore
     const more = hasSnapshot
-      ? ' Its VolumeSnapshot counts only if it is ready, has deletionPolicy Retain, and is not kept on the disk itself.'
+      ? ' Its VolumeSnapshot counts only if it is ready, all its contents have deletionPolicy Retain, and it is not kept on the disk itself.'
       : '';
     return `No backup of claim ${name} is known here that would outlive the namespace.${why}${more}`;
   }

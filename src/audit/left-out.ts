@@ -25,6 +25,17 @@ export function isLeftOut(backup: KubeObject, claim: Thing, view: ClusterView): 
   );
 }
 
+/** Whether a backup leaves PersistentVolumes out. Velero then restores a claim with the name of its old volume (velero#9198). */
+export function lacksVolumes(backup: KubeObject): boolean {
+  const names = namesOf('PersistentVolume');
+  const excluded = textsAt(backup, 'spec', 'excludedClusterScopedResources');
+  return (
+    fieldOf(backup, 'spec', 'includeClusterResources') === false ||
+    leavesOutKind(backup, 'Resources', names) ||
+    excluded.some((one) => one === '*' || names.includes(one.toLowerCase()))
+  );
+}
+
 type Labels = Readonly<Record<string, string>>;
 
 /** The pods that mount the claim, by the templates of their workloads, each with its name for that volume. */

@@ -20,9 +20,6 @@ export interface Copy {
   readonly homes?: readonly (string | undefined)[];
 }
 
-/** By the name of a copy: the namespace of an object that takes it along when it is deleted. */
-type Holders = ReadonlyMap<string | undefined, string | undefined>;
-
 /** A kind whose objects are copies, and say of what. */
 interface CopyKind {
   readonly group: string;
@@ -32,7 +29,8 @@ interface CopyKind {
   readonly doubt?: (copy: KubeObject, view: ClusterView) => string | undefined;
   /** Of its storage, where a claim of any namespace may be copied there. */
   readonly url?: (copy: KubeObject) => string | undefined;
-  readonly holders?: (view: ClusterView) => Holders;
+  /** What the handle of a VolumeSnapshotContent calls this copy: see `holdersIn`. */
+  readonly handle?: (copy: KubeObject) => string | undefined;
   /** One of the marks by which a claim is known: see `marksOf`. */
   readonly of: (copy: KubeObject) => string | undefined;
 }
@@ -53,6 +51,7 @@ const KINDS: readonly CopyKind[] = [
         ? takenAt(content, view)
         : undefined,
     doubt: (content) => doubtOfDriver(textAt(content, 'spec', 'driver')),
+    handle: handleOf,
     of: (content) => `disk ${textAt(content, 'spec', 'source', 'volumeHandle')}`,
   },
   {
@@ -89,7 +88,7 @@ const KINDS: readonly CopyKind[] = [
       textAt(backup, 'status', 'state') === 'Completed' ? timeAt(backup, 'status', 'snapshotCreatedAt') : undefined,
     doubt: doubtOfTarget,
     url: shareOf,
-    holders: snapshotsOver,
+    handle: ({ metadata }) => metadata.name,
     of: (backup) => `disk ${textAt(backup, 'status', 'volumeName')}`,
   },
 ];
@@ -130,17 +129,21 @@ export function shareOf(backup: KubeObject): string | undefined {
   return /^(?:nfs|cifs):/.test(url) ? url : undefined;
 }
 
-/** Longhorn deletes a backup with the VolumeSnapshot that asked for it (longhorn#5802). Its handle is `bak://VOLUME/BACKUP`, formerly `bs://`. */
-function snapshotsOver(view: ClusterView): Holders {
-  return new Map(
-    view
-      .ofKind(SNAPSHOTS, 'VolumeSnapshotContent')
-      .filter(({ object }) => textAt(object, 'spec', 'deletionPolicy') !== 'Retain')
-      .map(({ object }) => [
-        textAt(object, 'status', 'snapshotHandle')?.split('/').at(-1),
-        textAt(object, 'spec', 'volumeSnapshotRef', 'namespace'),
-      ]),
-  );
+/** Longhorn writes `bak://VOLUME/BACKUP`, formerly `bs://`: the last part is the name of its Backup. */
+function handleOf(content: KubeObject): string | undefined {
+  const handle = textAt(content, 'status', 'snapshotHandle') ?? textAt(content, 'spec', 'source', 'snapshotHandle');
+  return handle?.replace(/^(?:bak|bs):\/\/.*\//, '');
+}
+
+/**
+ * By handle: the contents that delete that copy when their VolumeSnapshot goes. It does not help that another object keeps the
+ * same copy (longhorn#5802, velero#4945).
+ */
+function holdersIn(view: ClusterView): ReadonlyMap<string | undefined, readonly Thing[]> {
+  const deleting = view
+    .ofKind(SNAPSHOTS, 'VolumeSnapshotContent')
+    .filter(({ object }) => textAt(object, 'spec', 'deletionPolicy') !== 'Retain' && handleOf(object) !== undefined);
+  return Map.groupBy(deleting, ({ object }) => handleOf(object));
 }
 
 /** By the mark of what they are of. */
@@ -150,15 +153,19 @@ export function namedCopiesIn(view: ClusterView): ReadonlyMap<string, readonly C
 }
 
 function copiesOf(
-  { group, kind, at, of, doubt, url, holders }: CopyKind,
+  { group, kind, at, of, doubt, url, handle }: CopyKind,
   view: ClusterView,
 ): (Copy & { mark: string })[] {
-  const held = holders?.(view);
+  const held = holdersIn(view);
   return view.ofKind(group, kind).flatMap(({ object }) => {
     const [mark, time] = [of(object), at(object, view)];
-    if (mark === undefined || time === undefined) return [];
-    const { name } = object.metadata;
-    const homes = [homeOf(url?.(object), view)?.namespace, held?.get(name)];
+    const { name, deletionTimestamp } = object.metadata;
+    if (mark === undefined || time === undefined || deletionTimestamp !== undefined) return [];
+    const holders = held.get(handle?.(object)) ?? [];
+    const homes = [
+      homeOf(url?.(object), view)?.namespace,
+      ...holders.map((one) => textAt(one.object, 'spec', 'volumeSnapshotRef', 'namespace')),
+    ];
     return {
       mark,
       by: `${kind} ${name}`,

@@ -74,6 +74,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
         {
           ...facts,
           ...placeOf(one, view, !hidden.has('velero.io/BackupStorageLocation')),
+          ...(isToBeDeleted(one, view) && { trouble: 'somebody has asked for its deletion' }),
           isForeign: isForeign(facts),
           ...copies,
           at,
@@ -105,6 +106,12 @@ function foreignIn(view: ClusterView, areSchedulesKnown: boolean): (backup: Back
     (own.some((one) => one.startedAt !== undefined && one.startedAt < startedAt) ||
       readOnly.some(({ metadata }) => metadata.name === location) ||
       (areSchedulesKnown && schedule !== undefined && !schedules.has(schedule)));
+}
+
+function isToBeDeleted({ object: { metadata } }: Thing, view: ClusterView): boolean {
+  const asksForIt = ({ object }: Thing): boolean =>
+    textAt(object, 'spec', 'backupName') === metadata.name && textAt(object, 'status', 'phase') !== 'Processed';
+  return metadata.deletionTimestamp !== undefined || view.ofKind('velero.io', 'DeleteBackupRequest').some(asksForIt);
 }
 
 function isCompleted({ object }: Thing): boolean {

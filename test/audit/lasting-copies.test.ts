@@ -34,6 +34,48 @@ describe('a copy needs a sign that it outlives the namespace', () => {
     expect(await found(...world, content(driver, 'Delete', 'bak://pv-shop-a/backup-1', 'wiki'))).toEqual([]);
   });
 
+  it('a kept snapshot goes with a second content that deletes it, if that belongs to the namespace', async () => {
+    const twin = (handle: string, namespace: string, deletionPolicy = 'Delete') =>
+      make('snapshot.storage.k8s.io/v1 VolumeSnapshotContent twin', {
+        spec: { deletionPolicy, source: { snapshotHandle: handle }, volumeSnapshotRef: { namespace, name: 'twin' } },
+      });
+    const world = [...disk('shop/a'), content(EBS, 'Retain', 'snap-1')];
+    expect(await found(...world, twin('snap-1', 'shop'))).toEqual([expect.stringMatching(/^data: /)]);
+    for (const one of [twin('snap-2', 'shop'), twin('snap-1', 'wiki'), twin('snap-1', 'shop', 'Retain')])
+      expect(await found(...world, one)).toEqual([]);
+  });
+
+  it('a copy that is being deleted does not count', async () => {
+    const leaving = (one: KubeObject) => ({ ...one, metadata: { ...one.metadata, deletionTimestamp: NOW } });
+    const all = backup('all', [], csi(1));
+    const request = (status: JsonObject) =>
+      make('velero.io/v1 DeleteBackupRequest velero/x', { spec: { backupName: 'all' }, status });
+    for (const more of [[leaving(content(EBS, 'Retain', 'snap-1'))], [leaving(all)], [all, request({})]])
+      expect(await found(...disk('shop/a'), ...more)).toEqual([expect.stringMatching(/^data: /)]);
+    // Velero has refused that request, or the backup would be gone
+    expect(await found(...disk('shop/a'), all, request({ phase: 'Processed' }))).toEqual([]);
+  });
+
+  it.each<[JsonObject, number]>([
+    [{ includedResources: ['pods', 'pvc'] }, 1],
+    [{ excludedResources: ['persistentvolumes'] }, 1],
+    [{ includeClusterResources: false }, 1],
+    [{ excludedClusterScopedResources: ['*'] }, 1],
+    [{ includedResources: ['pods', 'pvc', 'pv'] }, 0],
+    [{ includedClusterScopedResources: ['storageclasses'] }, 0],
+  ])('a backup of files with %j gives %d warning that its claims stay Pending', async (spec, count) => {
+    const files = make('velero.io/v1 PodVolumeBackup velero/x', {
+      labels: { 'velero.io/backup-name': 'all' },
+      annotations: { 'velero.io/pvc-name': 'a' },
+      spec: { pod: { namespace: 'shop', name: 'web' } },
+      status: { phase: 'Completed' },
+    });
+    const all = await found(...disk('shop/a'), backup('all', [], {}, spec), files);
+    expect(all).toEqual(
+      Array.from({ length: count }, (): unknown => expect.stringMatching(/^warning: .*stays Pending/)),
+    );
+  });
+
   it('a snapshot of an unknown driver is a warning, alone or by Velero, unless another copy is sure', async () => {
     const driver = 'san.example.com';
     const doubt = [expect.stringMatching(/^warning: .*snapshot by san.example.com/)];

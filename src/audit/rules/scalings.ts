@@ -40,11 +40,11 @@ interface How {
 
 const SCALED: How = {
   field: 'whenScaled',
-  text: 'deletes the claims of members that are scaled away. Their disks stay, but a member that comes back starts on a new, empty one',
+  text: 'deletes the claims of members that are scaled away. A disk with policy Retain stays, but a member that comes back starts on a new, empty one',
 };
 const DELETED: How = {
   field: 'whenDeleted',
-  text: 'deletes its claims when it is deleted. Their disks stay, but once it is applied again, all members start on new, empty ones',
+  text: 'deletes its claims when it is deleted. A disk with policy Retain stays, but once it is applied again, all members start on new, empty ones',
 };
 /** Its controller waits for the end of a claim that it has given up (kubernetes: pkg/controller/statefulset/stateful_pod_control.go). */
 const REFUSED: How = {

@@ -15,14 +15,22 @@ function notesOf({ extra, young }: AuditedCluster): string[] {
   ];
 }
 
-/** SARIF 2.1.0 (OASIS). A finding of a cluster stands in no file: its place is its id. */
+/** SARIF 2.1.0 (OASIS). A finding stands in no file. GitHub refuses a result without one, so the cluster is named as the file. */
 export function auditSarif(found: AuditedCluster): unknown {
   const { weaknesses, accepted, rules, unseen, context } = found;
   const results = weaknesses.map((one) => ({
     ruleId: ruleOf(one),
     level: one.severity === 'data' ? 'error' : 'warning',
     message: { text: textOf(one) },
-    locations: [{ logicalLocations: [{ fullyQualifiedName: `${context}/${one.id}` }] }],
+    locations: [
+      {
+        physicalLocation: {
+          artifactLocation: { uri: `cluster/${encodeURIComponent(context)}` },
+          region: { startLine: 1 },
+        },
+        logicalLocations: [{ fullyQualifiedName: `${context}/${one.id}` }],
+      },
+    ],
     partialFingerprints: { id: one.id },
     ...(accepted.includes(one.id) && { suppressions: [{ kind: 'external' }] }),
   }));
