@@ -79,7 +79,7 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
   const { same, differences, more } = comparisonOf(collision, values);
   const nature = natureOf(targets, same);
   const loss = lossOf(collision, values);
-  const apart = isRefused(collision) ? undefined : judging.whyApart(collision);
+  const apart = collision.byOpenCluster ?? (isRefused(collision) ? undefined : judging.whyApart(collision));
   const isOpen = collision.byOpenNamespace || collision.byOpenScope || isPerhapsOnce(collision) || apart !== undefined;
   // of copies in two environments, each may be for a cluster of its own
   const isShared = loss.isShared && environmentsOf(collision.manifests).length === 0;

@@ -1,5 +1,7 @@
 import { dirname } from 'node:path/posix';
+import { whyOneCluster } from './cluster-names.ts';
 import { clusterNameOf, hasPlainName, homeOf, identityOf, isArgoObject, type Surroundings } from './identity.ts';
+import { isManaged } from './managed.ts';
 import type { Manifest } from './manifest.ts';
 import { scopeOf, type DefinedScopes } from './scope.ts';
 import { rivalsAmong, sourceOf, variantsOf, type Variants } from './rivals.ts';
@@ -18,6 +20,8 @@ export interface Collision {
   readonly byOpenNamespace: boolean;
   /** Whether they are one only if their kind has no namespace, which is not known. */
   readonly byOpenScope: boolean;
+  /** Set where they are one only if two clusters of the input are one: why that may be. */
+  readonly byOpenCluster?: string;
   /** Whether nothing but the missing namespace speaks for it: counted, and not reported. */
   readonly isApart: boolean;
   /** Other names and namespaces under which the same manifests meet: overlays of one base. */
@@ -30,11 +34,37 @@ export interface Collision {
 export function findCollisions(manifests: readonly Manifest[], surroundings: Surroundings): Collision[] {
   const variants = variantsOf(manifests, surroundings);
   const { scopes } = surroundings;
-  return eachOnce(
-    sharedNames(manifests, surroundings).flatMap((members) => [
+  return eachOnce([
+    ...sharedNames(manifests, surroundings).flatMap((members) => [
       ...collisionsAmong(members, variants),
       ...acrossNamespaces(members, variants, scopes),
     ]),
+    ...acrossClusters(manifests, surroundings, variants),
+  ]);
+}
+
+/** Objects of two owners whose clusters may be one under two names. Most inputs have no such owners. */
+function acrossClusters(manifests: readonly Manifest[], surroundings: Surroundings, variants: Variants): Collision[] {
+  const deployed = Map.groupBy(
+    manifests.filter((one) => isManaged(one.owner) && !isArgoObject(one) && hasPlainName(one) && !one.unrendered),
+    ({ root, owner }) => [root, owner?.tool, owner?.server, owner?.home].join('\0'),
+  );
+  const clusters = [...deployed.values()];
+  const memberOf = (manifest: Manifest): Member => ({ manifest, ...identityOf(manifest, surroundings) });
+  const keyOf = ({ manifest, namespace }: Member): string =>
+    [manifest.root, manifest.group, manifest.kind, namespace, manifest.name].join('\0');
+  return clusters.flatMap((ours, at) =>
+    clusters.slice(at + 1).flatMap((theirs) => {
+      const [one, other] = [ours[0]?.owner, theirs[0]?.owner];
+      const byOpenCluster = one && other && whyOneCluster(one, other);
+      if (byOpenCluster === undefined) return [];
+      const known = new Map(ours.map(memberOf).map((member) => [keyOf(member), member]));
+      return theirs.map(memberOf).flatMap((member) => {
+        const twin = known.get(keyOf(member));
+        if (!twin || member.namespace === undefined) return [];
+        return collisionOf([twin, member], member.namespace, variants).map((found) => ({ ...found, byOpenCluster }));
+      });
+    }),
   );
 }
 

@@ -145,5 +145,7 @@ function ofFlux(one: Manifest, installs: JsonObject): Release {
 function fluxOwner(one: Manifest): Pick<Manifest, 'owner'> {
   if (!isManaged(one.owner)) return {};
   const server = remoteClusterOf(one.installs?.['spec']) ?? one.owner.server;
-  return { owner: { ...one.owner, label: labelOf(one), tool: 'flux', prunes: true, cascades: true, server } };
+  // a HelmRelease begins no cluster, though the Kustomization above it may
+  const { begins: _, ...above } = one.owner;
+  return { owner: { ...above, label: labelOf(one), tool: 'flux', prunes: true, cascades: true, server } };
 }

@@ -1,3 +1,4 @@
+import { isNameAndAddress } from '../../duplicates/cluster-names.ts';
 import { destinationText, sourcesText, type ApplicationTarget } from '../../duplicates/application.ts';
 import { clusterNameOf } from '../../duplicates/identity.ts';
 import type { Stayer } from '../../duplicates/left-behind.ts';
@@ -202,14 +203,19 @@ function applicationLines(one: RedirectedApplication, since: string, width: numb
 }
 
 /** Argo CD may prune what it deployed for an Application of this name and does not find in the new source (fact 58). */
-export function redirectionText({ redirection, is, isStuck }: RedirectedApplication): string {
+export function redirectionText({ redirection, was, is, isStuck }: RedirectedApplication): string {
   if (isStuck) return '';
   const when = is.prunes ? 'at the next sync, because prune is on' : 'by the next sync with prune';
   const path = redirection.path ? `What it deployed and is not in the new source is deleted ${when}.` : '';
   const destination = redirection.destination
     ? 'What goes to the new destination is no longer wanted at the old one. On the same cluster prune deletes it, claims too; on another one it is left behind. An object stays in a namespace that its manifest or kustomization names.'
     : '';
-  return [path, destination].filter((text) => text !== '').join(' ');
+  const [from, to] = [was.destination, is.destination];
+  const same =
+    from.namespace === to.namespace && isNameAndAddress(from.server, to.server)
+      ? `If ${from.server} and ${to.server} are one cluster, the destination is the same, and nothing follows from it. If not:`
+      : '';
+  return [path, same, destination].filter((text) => text !== '').join(' ');
 }
 
 export function prunedRow({ manifest, because, takes, guard }: Pruned): string[] {
