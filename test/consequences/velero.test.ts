@@ -40,6 +40,15 @@ describe('Velero deletes a backup', () => {
     expect(after([backup(undefined, 'other'), location()], patching(location(), { spec }))).toEqual(unknown);
   });
 
+  test.each(['InProgress', 'WaitingForPluginOperations', 'WaitingForPluginOperationsPartiallyFailed'])(
+    'or gives up one in phase %s, when a patch makes its location read-only',
+    (phase) => {
+      const running = make('velero.io/v1 Backup velero/nightly', { status: { phase } });
+      const close = patching(location(), { spec: { accessMode: 'ReadOnly' } });
+      expect(after([running, location()], close)).toEqual(['Backup velero/nightly: unknown, maybe']);
+    },
+  );
+
   test('that expired while its location was read-only, once that is writable', () => {
     const old = backup('2026-12-01T00:00:00Z');
     const open = { spec: { accessMode: 'ReadWrite' } };

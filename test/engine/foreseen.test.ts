@@ -40,6 +40,17 @@ describe('what follows from a step', () => {
     expect(bench.world.audit).toEqual([]);
   });
 
+  it('lets a step that protects do all the rest, and then blocks it', async () => {
+    const keep = { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on', c: 'on' } } };
+    const bench = new Bench(runbookOf({ p: { keep, later: {} } }));
+    const foresight = fromBox('b', () => [claim('lost')]);
+    const result = await bench.run({ foresight, script: answers({ trouble: 'pause' }) });
+    expect(result).toMatchObject({ exit: 'paused', waitingFor: ['keep'] });
+    expect(result.because).toContain('this would delete PersistentVolumeClaim shop/data-0 with its data');
+    const { boxes } = bench.world.state() as { boxes: object };
+    expect(Object.keys(boxes).toSorted()).toEqual(['a', 'c']);
+  });
+
   it('is refused once more right before it is sent, when the world has changed since the plan', async () => {
     const bench = two();
     let looks = 0;

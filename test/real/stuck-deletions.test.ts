@@ -8,6 +8,7 @@ import { Repository, Stage, whyNot } from '../cluster/gitops/stage.ts';
 import { startVelero } from '../cluster/gitops/velero.ts';
 import { applyObjects, type KubeObject } from '../cluster/rights.ts';
 import { applying, make, patching } from '../consequences/objects.ts';
+import { assertCode } from '../e2e/program.ts';
 import { definition } from '../no-loss/copies.ts';
 
 /** Optional, as gitops.test.ts is. What `held-back.ts` and `velero-backups.ts` say of the real programs is tried here. */
@@ -173,6 +174,30 @@ describe.skipIf(noArgoCd !== undefined)(`a deletion by the real Argo CD that is 
     );
     await applyObjects(stage.client, [dumped]);
     await soon('the claim to be deleted', async () => !(await isThere(claimAt('shed'))));
+  });
+
+  test('the freeze does not end a sync whose hook owns a claim, and still switches all auto-sync off', async () => {
+    await deploy('dairy', ['data']);
+    await deploy('orchard', ['data']);
+    // kwok leaves images of this name alone: the pod stays Pending
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'slow', image: 'sandbox/slow' }] };
+    const metadata = { name: 'slow', annotations: { 'argocd.argoproj.io/hook': 'PreSync' } };
+    const hook = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: { spec } } };
+    await repository.commit({ 'dairy/hook.yaml': [hook, { ...settings, metadata: { name: 'more' } }] });
+    const annotations = { 'argocd.argoproj.io/refresh': 'hard' };
+    await stage.client.expect('PATCH', `${API}/dairy`, { metadata: { annotations } }, merge);
+    const job = '/apis/batch/v1/namespaces/dairy/jobs/slow';
+    await soon('the sync to hang', async () => /"hookPhase":"Running","hookType"/.test(await statusOf('dairy')));
+    const { uid } = (await stage.client.expect<{ metadata: { uid: string } }>('GET', job)).metadata;
+    const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'slow', uid }];
+    await stage.client.expect('PATCH', claimAt('dairy'), { metadata: { ownerReferences } }, merge);
+
+    const frozen = await stage.act('argocd/freeze', { all: true });
+    assertCode(frozen, 4);
+    expect(frozen.stdout).toContain('this would delete PersistentVolumeClaim dairy/data with its data');
+    for (const name of ['dairy', 'orchard'])
+      expect(await stage.client.expect('GET', `${API}/${name}`)).not.toHaveProperty('spec.syncPolicy.automated');
+    expect(await isThere(claimAt('dairy'))).toBe(true);
   });
 });
 

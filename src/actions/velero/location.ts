@@ -1,5 +1,6 @@
 import { operatedAgain } from '../applied-again.ts';
 import { z } from 'zod';
+import { isUnfinishedBackup } from '../../inventory/unfinished-backup.ts';
 import { defineAction, type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
@@ -57,13 +58,10 @@ export const veleroLocation = defineAction<ReadWorld, Input, Seen | undefined>({
     const locations = await locationsIn(kube, veleroNamespace);
     const closes = state === 'read-only' && locations.some(({ accessMode }) => accessMode !== 'ReadOnly');
     const backups = closes ? await backupsIn(kube, veleroNamespace) : [];
-    return { locations, unfinished: backups.filter(({ phase }) => UNFINISHED.test(phase)), ...(only && { only }) };
+    return { locations, unfinished: backups.filter(({ phase }) => isUnfinishedBackup(phase)), ...(only && { only }) };
   },
   plan: (given, seen, situation) => (seen ? plan(given, seen, situation) : withoutVelero(given)),
 });
-
-/** Velero gives up a backup that waits for snapshots or uploads once its location is read-only (velero: `backup_operations_controller.go`). */
-const UNFINISHED = /^(?:InProgress|WaitingForPluginOperations)/;
 
 /** One for each backup that a location would end by becoming read-only. Such a backup may be the only copy of a disk that is gone. */
 function guardsOf(location: LocationFacts, unfinished: readonly BackupFacts[], situation: Situation): Guard[] {

@@ -120,8 +120,10 @@ function ownersOf({ object }: Thing, view: ClusterView, depth = 0): Thing[] {
   return owners.flatMap((owner) => [owner, ...ownersOf(owner, view, depth + 1)]);
 }
 
-/** A login, a right, a network or a pod may be what Velero lacks. Fewer pods mend nothing. */
+/** A login, a right, a network or a pod may be what Velero lacks. Fewer pods mend nothing, and a read-only location deletes nothing. */
 function mayMend({ was, is }: ObjectEvent): boolean {
   if (is?.object.kind === 'Namespace') return was !== undefined;
+  if (textAt(is?.object, 'spec', 'accessMode') === 'ReadOnly' && is?.object.kind === 'BackupStorageLocation')
+    return false;
   return !was || !is || membersOf(is) >= membersOf(was);
 }

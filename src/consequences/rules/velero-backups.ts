@@ -1,4 +1,5 @@
 import { fieldOf, textAt, textsAt } from '../../inventory/fields.ts';
+import { isUnfinishedBackup } from '../../inventory/unfinished-backup.ts';
 import { matchesGlob } from '../../model/glob.ts';
 import { holdMarksIn } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -31,7 +32,7 @@ export const veleroBackups: ConsequenceRule = {
     const thing = event.was ?? event.is;
     if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event), ...begunAgain(event)];
     if (thing && isKind(thing, GROUP, 'BackupStorageLocation'))
-      return [...lostWithLocation(event, view), ...opensBucket(event, view)];
+      return [...lostWithLocation(event, view), ...opensBucket(event, view), ...givenUp(event, view)];
     if (event.is && isKind(event.is, GROUP, 'Restore')) return overwritten(event.is, view);
     return [];
   },
@@ -95,6 +96,15 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
     ? `Velero forgets backups that are no longer in ${nameOf(was)}`
     : `it is kept in ${nameOf(was)}, and goes with it`;
   return backupsIn(was, view).map((thing) => ({ thing, through }));
+}
+
+/** A location becomes read-only under a backup that Velero still writes. `velero/location` waits for that by itself. */
+function givenUp({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
+  if (!was || !is || !isOpened(is, was)) return [];
+  const through = `Velero still writes it, and may give it up once ${nameOf(was)} is read-only`;
+  return backupsIn(was, view)
+    .filter(({ object }) => isUnfinishedBackup(textAt(object, 'status', 'phase')))
+    .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
 /** A location is made, pointed at another bucket, or made writable. */

@@ -1,4 +1,4 @@
-import { worstRisk, type Change, type Consequence } from '../../model/change.ts';
+import { worstRisk, type Change, type Consequence, type Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import { labelOf, objectKeyOf } from '../../model/object-ref.ts';
@@ -15,7 +15,7 @@ export interface Foreseeing {
 
 /**
  * The steps with what the cluster does by itself because of them. A step that would lose data is blocked, whatever asked for
- * it; one that lets somebody in is `disruptive` at least. Throws CannotSee.
+ * it; one that protects does its harmless part first. One that lets somebody in is `disruptive` at least. Throws CannotSee.
  */
 async function withConsequences(steps: readonly PlannedStep[], how: Foreseeing): Promise<PlannedStep[]> {
   const all = steps.flatMap((step) => changesOf(step));
@@ -78,10 +78,16 @@ function unlessLost(step: PlannedStep): PlannedStep {
   const [first] = lost;
   if (!first) return step;
   const more = lost.length > 1 ? ` (${counted(lost.length - 1, 'more object')} would go as well)` : '';
+  const because = `${lossText(first.loss)}${more}`;
+  const harmless = step.protects ? harmlessOf(step.items) : [];
+  if (harmless.length > 0) {
+    const stop = `It does the rest, and then stops before ${labelOf(first.change.object)}: ${because}`;
+    return { ...step, items: harmless, mind: step.mind === undefined ? stop : `${stop}. ${step.mind}` };
+  }
   return {
     ...step,
     effect: 'blocked',
-    because: `${lossText(first.loss)}${more}`,
+    because,
     items: [],
     foreseen: changesOf(step),
     evidence: [
@@ -98,6 +104,20 @@ function unlessLost(step: PlannedStep): PlannedStep {
       overridable: false,
     })),
   };
+}
+
+/**
+ * Protection never waits: each item up to its first Change that would lose data.
+ * Empty once nothing of that can go on, since what is left may wait for a refused Change.
+ */
+function harmlessOf(items: readonly Item[]): Item[] {
+  const harmless = items.flatMap((item) => {
+    const end = item.changes.findIndex((change) => lossesOf(change).length > 0);
+    if (end < 0) return [item];
+    return end === 0 ? [] : [{ ...item, changes: item.changes.slice(0, end), ready: Math.min(item.ready, end) }];
+  });
+  // an item without Changes waits only for the cluster
+  return harmless.some(({ ready, changes }) => ready > 0 || changes.length === 0) ? harmless : [];
 }
 
 /** Of Changes about to be sent: why those may not go whose consequences nobody has seen, or that would lose data by now. */

@@ -52,20 +52,22 @@ export async function startArgoCd(cluster: ClusterAccess, folder: string): Promi
 
   // Two free ones: what they are called there does not matter here.
   const { etcd: redis, aws: repo } = await freePorts();
-  const env = environment(cluster, folder);
   const run = (name: string, args: readonly string[]): void =>
     startProgram(directory, {
       name,
-      file: join(folder, 'argocd'),
+      ...argoProgram(cluster, folder, name),
       args: [`--redis=127.0.0.1:${redis}`, '--logformat=text', '--metrics-port=0', ...args],
-      // one program is all of them, by this name
-      env: { ...env, ARGOCD_BINARY_NAME: name },
     });
   const redisArgs = ['--port', String(redis), '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no'];
   startProgram(directory, { name: 'redis', file: REDIS, args: redisArgs });
   run(REPO_SERVER, ['--address=127.0.0.1', `--port=${repo}`, '--metrics-address=127.0.0.1']);
   await soon('the repo server to listen', () => listens(repo), { directory, program: REPO_SERVER });
   run(CONTROLLER, [`--repo-server=127.0.0.1:${repo}`]);
+}
+
+/** One file is all programs of Argo CD. The name says which one it is. */
+export function argoProgram(cluster: ClusterAccess, folder: string, name: string) {
+  return { file: join(folder, 'argocd'), env: { ...environment(cluster, folder), ARGOCD_BINARY_NAME: name } };
 }
 
 /** Where it finds what an installation mounts into its containers. */
