@@ -3,7 +3,7 @@ import { counted, pluralOf } from '../model/counted.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { labelOf, objectKeyOf, type ObjectRef } from '../model/object-ref.ts';
 import { ec2CreateSnapshot } from './ec2-create-snapshot.ts';
-import { fieldDiff } from './fields.ts';
+import { fieldDiff, valueAt } from './fields.ts';
 import { KINDS } from './index.ts';
 import { kubeExec } from './kube-exec.ts';
 
@@ -35,6 +35,10 @@ const SENTENCES = {
   runs: (all: readonly Part[]) => [`Runs ${all.map(({ note }) => note).join(', ')}`],
   restores: (all: readonly Part[]) => [`Velero restores ${all.map(({ note }) => note).join(', ')}`],
   stops: (all: readonly Part[]) => [`Stops (replicas → 0): ${objectsText(all, NAMED_STOPPED)}`],
+  switches: (all: readonly Part[]) =>
+    [...Map.groupBy(all, ({ fields }) => fields.join(''))].map(
+      ([how, alike]) => `Switches auto-sync ${how}: ${objectsText(alike, NAMED)}`,
+    ),
   changes: changesTexts,
   creates: (all: readonly Part[]) => [`Creates ${objectsText(eachOnce(all), NAMED)}`],
   takes: (all: readonly Part[]) => [`Takes ${all.length === 1 ? 'a snapshot' : 'snapshots'} of ${objectsText(all, 1)}`],
@@ -91,10 +95,25 @@ function partsOf(change: Change): Part[] {
   const fields = fieldDiff(before, after)
     .filter((field) => !isMark(field))
     .map(shortened);
+  const how = object.kind === 'Application' && fields.every(isAutoSync) ? autoSyncText(before, after) : undefined;
+  if (how !== undefined) return [part('switches', '', [how])];
   const members = membersOf(before);
   if (members === undefined || members === 0 || membersOf(after) !== 0) return [part('changes', '', fields)];
   const others = fields.filter((field) => !field.startsWith('replicas'));
   return [part('stops', ` (${members})`), ...(others.length > 0 ? [part('changes', '', others)] : [])];
+}
+
+function isAutoSync(field: string): boolean {
+  return field.startsWith('syncPolicy.automated');
+}
+
+/** `off`, or `on, with prune`. Undefined where it is not switched as a whole, or has settings that these words do not tell. */
+function autoSyncText(before: Json, after: Json): string | undefined {
+  const [was, is] = [before, after].map((one) => valueAt(one, 'spec', 'syncPolicy', 'automated'));
+  if (isJsonObject(was)) return is === null ? 'off' : undefined;
+  if (!isJsonObject(is) || Object.keys(is).some((key) => key !== 'prune' && key !== 'selfHeal')) return undefined;
+  const more = [...(is['prune'] === true ? ['prune'] : []), ...(is['selfHeal'] === true ? ['self-heal'] : [])];
+  return more.length === 0 ? 'on' : `on, with ${more.join(' and ')}`;
 }
 
 /** A backup holds more than what is restored of it: `only persistentvolumeclaims with app=zookeeper out of `. */

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { deedsOf } from '../../src/changes/deeds.ts';
 import { deleteObject, patchObject, runCommand, scaleObject, snapshotVolume } from '../../src/changes/index.ts';
 import type { Change, Risk } from '../../src/model/change.ts';
+import type { Json } from '../../src/model/json.ts';
 
 const textsOf = (...changes: Change[]): string[] => deedsOf(changes).map(({ text }) => text);
 const ref = (kind: string, name: string, namespace?: string) => ({
@@ -60,4 +61,18 @@ it('names commands and snapshots by what they are', () => {
 
 it('of nothing says nothing', () => {
   expect(deedsOf([])).toEqual([]);
+});
+
+it.each<[Json, Json, string]>([
+  [null, { prune: true, selfHeal: true }, 'Switches auto-sync on, with prune and self-heal: Application shop'],
+  [null, { prune: false }, 'Switches auto-sync on: Application shop'],
+  [{ prune: true }, null, 'Switches auto-sync off: Application shop'],
+  [null, { enabled: false }, 'Changes Application shop: syncPolicy.automated.enabled none → false'],
+  [{ prune: false }, { prune: true }, 'Changes Application shop: syncPolicy.automated.prune false → true'],
+])('auto-sync from %j to %j: %s', (from, to, text) => {
+  const [before = {}, after = {}] = [from, to].map((automated) => ({ spec: { syncPolicy: { automated } } }));
+  const object = ref('Application', 'shop', 'argocd');
+  expect(textsOf(patchObject({ object, type: 'merge', patch: after, before, after, risk: 'disruptive' }))).toEqual([
+    text,
+  ]);
 });
