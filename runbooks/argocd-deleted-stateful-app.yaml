@@ -155,7 +155,7 @@ phases:
         gate:
           {
             confirm: true,
-            message: 'Restore ZooKeeper from this backup? It loses all its changes since then',
+            message: 'Restore ZooKeeper from this backup? All later changes in ZooKeeper are lost',
             decideBy: 2h,
           }
       - id: restored-retain
@@ -278,7 +278,7 @@ phases:
         with:
           instruction: >-
             Read one known record of ZooKeeper, one of etcd and one of Kafka, and compare them with what you know from before the
-            outage. If one is wrong or missing, answer no: users stay out
+            outage. If one is wrong or missing, answer no: users stay out. Type ? to see how
           evidence: ['What you read, and when it was written']
           ifNo: |-
             If data is wrong or missing, keep the run paused. drctl has deleted no disk.
@@ -290,7 +290,7 @@ phases:
             etcd: kubectl -n ${{ params.namespace }} exec etcd-0 -- etcdctl get --prefix --limit 1 /
             Kafka: read ${{ params.recordsUrl }}
             If ZooKeeper was restored from a backup, it lacks all that was written after that backup.
-            In a sandbox no program runs, so there is nothing to read: type done.
+            In a sandbox no ZooKeeper or etcd runs, so read only Kafka.
       - id: writes
         title: Create Deployment writes, if it is missing
         uses: kube/apply
@@ -463,7 +463,7 @@ phases:
         gate:
           confirm: true
           message: >-
-            Let Argo CD sync and prune by itself again? It sets everything to what Git says, also the ingress pods and the missed tasks
+            Let Argo CD sync and prune by itself again? It sets everything to what Git says, also the number of ingress pods and ConfigMap tasks
       - id: flux
         title: Resume Flux, if it was suspended
         uses: flux/reconciliation

@@ -74,7 +74,7 @@ export const ec2CreateSnapshot: ChangeKind = {
       what: `snapshot ${id}`,
       takeBack: commandLine(['aws', 'ec2', 'delete-snapshot', '--snapshot-id', id]),
     };
-    const mind = 'keep it until the recovered data has been seen to be whole';
+    const mind = 'keep it until you have checked the recovered data. The command deletes it for good';
     return { remnants: [{ kind: 'snapshot', object: labelOf(object), what: 'snapshot', ...known, mind }] };
   },
 };

@@ -167,7 +167,7 @@ function decideText(card: Card | undefined, now: number): string[] {
   const due = Date.parse(card.decideBy);
   const left = due - now;
   return [
-    `${minuteText(due, now)}, ${left < 0 ? `was due ${formatDuration(-left)} ago` : `${formatDuration(left)} left`}, to meet the objective`,
+    `${minuteText(due, now)}, ${left < 0 ? `was due ${formatDuration(-left)} ago` : `${formatDuration(left)} left`}, to meet the time objective of the runbook`,
   ];
 }
 
