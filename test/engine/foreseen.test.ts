@@ -51,6 +51,27 @@ describe('what follows from a step', () => {
     expect(Object.keys(boxes).toSorted()).toEqual(['a', 'c']);
   });
 
+  it('lets a step that protects do all the rest before it asks about what nobody can foresee', async () => {
+    const bench = new Bench(runbookOf({ p: { keep: { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on' } } } } }));
+    const script = (question: { readonly step?: string }): string => (question.step === 'keep' ? 'no' : 'yes');
+    const result = await bench.run({ foresight: fromBox('b', () => [claim('unknown')]), script });
+    expect(result).toMatchObject({ exit: 'declined' });
+    expect(Object.keys((bench.world.state() as { boxes: object }).boxes)).toEqual(['a']);
+  });
+
+  it('asks again where a yes was given for other commits', async () => {
+    const bench = two();
+    const commits = (): string[] => [bench.host.questions.includes('b:confirm') ? 'new' : 'old'];
+    const foresight = fromBox('b', () => [{ ...claim('unknown'), may: true, commits: commits() }]);
+    expect(await bench.run({ foresight, script: answers({ moved: 'no' }) })).toMatchObject({ exit: 'declined' });
+    expect(bench.host.questions).toEqual(['run:confirm', 'b:confirm', 'b:moved']);
+    expect(bench.host.asked.at(-1)).toMatchObject({
+      unforeseen: true,
+      text: expect.stringContaining('data-0') as string,
+    });
+    expect(Object.keys((bench.world.state() as { boxes: object }).boxes)).toEqual(['a']);
+  });
+
   it('is refused once more right before it is sent, when the world has changed since the plan', async () => {
     const bench = two();
     let looks = 0;

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { fieldOf } from '../../inventory/fields.ts';
 import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
@@ -23,6 +22,7 @@ import {
 } from './changes.ts';
 import { clusterLabelOf } from './clusters.ts';
 import { argoMarkOf } from './parents.ts';
+import { cascadesLeft, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
@@ -149,20 +149,23 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
     const isAsked = shared !== undefined && survey.keepers.includes(one.name);
     const waitsFor = isAsked && sets ? { key: sets.key, because: shared.because } : heldBackBy(one, moving, sets);
     const above = deleterAbove(one, deleting, sets && !shared ? survey.endingSets : []);
-    const item = applicationItem(one, survey, waitsFor?.because, situation);
-    if (!item) continue;
+    const own = applicationItem(one, survey, waitsFor?.because, situation);
+    if (goesOn(one, situation)) deleting.add(one.name);
+    if (!own) {
+      if (deleting.has(one.name)) asking.add(keyOf(one.name));
+      continue;
+    }
+    const item = above === undefined ? own : waitingItem(own, above);
     moving.add(one.name);
-    items.push(above === undefined ? item : waitingItem(item, above));
-    if (waitsFor && asking.has(waitsFor.key) && item.ready === 0) asking.add(item.key);
-    // a cascade below does not wait for a person
-    if (isDeleting(one) && !asking.has(item.key)) deleting.add(one.name);
+    items.push(item);
+    if (item.ready === 0 && [waitsFor?.key, above].some((key) => asking.has(key ?? ''))) asking.add(item.key);
   }
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   const doubts = only ? [] : doubtsOf(survey, sets && shared, situation);
   if (doubts.length > 0 && wanted.every(({ key }) => asking.has(key)))
     return {
       effect: 'blocked',
-      because: doubts.map(({ because }) => because).join('; '),
+      because: `${doubts.map(({ because }) => because).join('; ')}${cascadesLeft(applications)}`,
       next: [],
       guards: doubts.flatMap(({ guards }) => guards),
       foreseen: wanted.flatMap(({ changes }) => changes),
@@ -195,28 +198,6 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
     ...mindOf(operatedAgain(sets && survey.sets ? [survey.sets] : [])),
     evidence,
   };
-}
-
-/** It deletes wave by wave, and may be waiting for an Application below it. */
-function isDeleting(one: ApplicationFacts): boolean {
-  return (one.terminating && one.cascades) || (isRunning(one) && fieldOf(one.operation, 'sync', 'prune') === true);
-}
-
-/** Who waits for this Application to be gone, to delete the next object. `sets` are those whose controller is about to stop. */
-function deleterAbove(
-  one: ApplicationFacts,
-  deleting: ReadonlySet<string>,
-  sets: readonly string[],
-): string | undefined {
-  if (!one.terminating) return undefined;
-  const parent = one.parents.find((name) => deleting.has(name));
-  if (parent !== undefined) return `Application ${parent}`;
-  return sets.includes(one.set ?? '') ? `ApplicationSet ${one.set ?? ''}` : undefined;
-}
-
-/** Without its finalizer an Application is gone at once. One above it that waited for that would delete its other objects. */
-function waitingItem(item: Item, above: string): Item {
-  return { ...item, ready: 0, because: `waits for ${above} above it, which would go on deleting` };
 }
 
 /** One question at a time: a yes to stop a controller says nothing about which cluster this is. */

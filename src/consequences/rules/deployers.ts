@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { appliedCommits, comparedCommits } from '../../inventory/commits.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -65,19 +66,21 @@ export const deployers: ConsequenceRule = {
   },
 };
 
-function revisionsOf({ object }: Thing): (string | undefined)[] {
-  return [['sync'], ['operationState', 'syncResult']].map((path) => textAt(object, 'status', ...path, 'revision'));
-}
-
 /** drctl cannot read the source. Whether it has changed tells a person how much to fear. */
 function gitText(one: Thing): string {
-  const [now, synced] = revisionsOf(one);
+  const [compared, applied] = [comparedCommits(one.object), appliedCommits(one.object)];
+  // of several sources, the first one that has changed
+  const at = Math.max(
+    0,
+    compared.findIndex((commit, index) => commit !== applied[index]),
+  );
+  const [now, synced] = [compared[at], applied[at]];
   if (now === undefined || synced === undefined || !isCompared(one)) return '';
   // the Applications below it have repositories of their own
   if (now === synced && deploysApplications(one)) return '';
   return now === synced
     ? '. Argo CD has seen no new commit since its last sync'
-    : `. Git has CHANGED since its last sync: read the commits ${synced.slice(0, 7)}..${now.slice(0, 7)}`;
+    : `. Git has CHANGED since its last good sync: read the commits ${synced.slice(0, 7)}..${now.slice(0, 7)}`;
 }
 
 /** Undefined where no program of Argo CD starts. Of sets with lists alone, the rule of ApplicationSets knows what goes. */

@@ -79,15 +79,15 @@ function unlessLost(step: PlannedStep): PlannedStep {
   if (!first) return step;
   const more = lost.length > 1 ? ` (${counted(lost.length - 1, 'more object')} would go as well)` : '';
   const because = `${lossText(first.loss)}${more}`;
-  const harmless = step.protects ? harmlessOf(step.items) : [];
+  const harmless = step.protects ? harmlessOf(step.items, 'lost') : [];
   if (harmless.length > 0) {
-    const stop = `It does the rest, and then stops before ${labelOf(first.change.object)}: ${because}`;
+    const stop = `It does what it can, and then stops before ${labelOf(first.change.object)}: ${because}`;
     return { ...step, items: harmless, mind: step.mind === undefined ? stop : `${stop}. ${step.mind}` };
   }
   return {
     ...step,
     effect: 'blocked',
-    because,
+    because: `${because}${step.protects ? waitingText(step.items) : ''}`,
     items: [],
     foreseen: changesOf(step),
     evidence: [
@@ -107,18 +107,29 @@ function unlessLost(step: PlannedStep): PlannedStep {
 }
 
 /**
- * Protection never waits: each item up to its first Change that would lose data.
- * Empty once nothing of that can go on, since what is left may wait for a refused Change.
+ * Protection never waits: each item up to its first Change after which data is `lost`, or `unknown`.
+ * Empty once nothing of that can go on, since what is left may wait for such a Change.
  */
-function harmlessOf(items: readonly Item[]): Item[] {
+export function harmlessOf(items: readonly Item[], harm: 'lost' | 'unknown'): Item[] {
   const harmless = items.flatMap((item) => {
-    const end = item.changes.findIndex((change) => lossesOf(change).length > 0);
+    const end = item.changes.findIndex(({ consequences = [] }) => consequences.some(({ data }) => data === harm));
     if (end < 0) return [item];
     return end === 0 ? [] : [{ ...item, changes: item.changes.slice(0, end), ready: Math.min(item.ready, end) }];
   });
   // an item without Changes waits only for the cluster
   return harmless.some(({ ready, changes }) => ready > 0 || changes.length === 0) ? harmless : [];
 }
+
+/** What a blocked protection leaves undone, though nothing would be lost by it. */
+function waitingText(items: readonly Item[]): string {
+  const keys = items.filter(({ changes }) => changes.every((one) => lossesOf(one).length === 0)).map(({ key }) => key);
+  const more = keys.length > NAMED ? ` and ${keys.length - NAMED} more` : '';
+  return keys.length === 0
+    ? ''
+    : `. NOT done either, since they wait for that: ${keys.slice(0, NAMED).join(', ')}${more}`;
+}
+
+const NAMED = 5;
 
 /** Of Changes about to be sent: why those may not go whose consequences nobody has seen, or that would lose data by now. */
 export async function newConsequences(
@@ -165,8 +176,8 @@ export function hasUnknown(step: Pick<PlannedStep, 'items'>): boolean {
 }
 
 /** The worst of it, as the question begins; empty where all is known. */
-export function unknownText(step: Pick<PlannedStep, 'items'>): string {
-  const unknown = changesOf(step).flatMap(({ consequences = [], ...change }) => {
+export function unknownText(changes: readonly Change[]): string {
+  const unknown = changes.flatMap(({ consequences = [], ...change }) => {
     const own = consequences.filter(({ data }) => data === 'unknown');
     return own.length === 0 ? [] : [{ ...change, consequences: own }];
   });
@@ -182,8 +193,8 @@ export function isShown(approved: Pick<Change, 'consequences'>, later: Pick<Chan
   return later.consequences.every((one) => shown.has(keyOf(one)));
 }
 
-function keyOf({ effect, object, data }: Consequence): string {
-  return `${effect}|${data}|${objectKeyOf(object)}`;
+function keyOf({ effect, object, data, commits = [] }: Consequence): string {
+  return [effect, data, objectKeyOf(object), ...commits].join('|');
 }
 
 /** Deletions that follow for certain: they count against the budget like those that are asked for. */

@@ -9,6 +9,7 @@ import { UNDONE } from '../../model/journal.ts';
 import { alone } from '../questions/approvals.ts';
 import { choiceBehind, type Chosen } from '../questions/choose-again.ts';
 import type { Verdict } from '../planning/cover.ts';
+import { unknownText } from '../planning/foreseen.ts';
 import { refusalOf } from '../questions/standing-answers.ts';
 import { endStep } from './end-step.ts';
 import type { StepLoop } from './step-loop.ts';
@@ -23,6 +24,8 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
   if (verdict.covered && !refusal && isFirstWork(loop)) return begunAgain(loop);
   const chosen = choiceBehind(instance.step, context.runbook, context.recorder.state);
   const without = drctlCommand('resume', shortRun(context.recorder.run), '--skip', instance.id, '--because', 'REASON');
+  const wasShown = context.approvals.of(instance.id, instance.step.id).items.length > 0;
+  const doubt = verdict.covered ? '' : unknownText(verdict.changes);
   const answer = await context.asker.ask({
     kind: !verdict.covered && verdict.why === 'riskier' && !loop.regressed ? 'confirm' : 'moved',
     planned,
@@ -36,7 +39,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       ? regressedText(planned, context.recorder.state.steps[instance.id]?.regressed)
       : refusal
         ? `${planned.title}? ${refusal.answer.by} said no to this before`
-        : movedText(planned, verdict, chosen, context.approvals.of(instance.id, instance.step.id).items.length > 0),
+        : `${doubt}${movedText(planned, verdict, chosen, wasShown)}`,
     ...(chosen && {
       notes: {
         whenNo:
@@ -46,6 +49,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       },
     }),
     approves: alone(planned),
+    unforeseen: doubt !== '',
     ...(loop.regressed && { choices: choicesFor(instance.step.gate) }),
   });
   if (!answer) return 'stopped';

@@ -16,7 +16,7 @@ import { doneChangesOf, verdictOn } from './verdict.ts';
 import { sameEffect } from '../planning/cover.ts';
 import type { Instance } from '../planning/environment.ts';
 import { performItems } from '../performing/execute.ts';
-import { foreseenStep } from '../planning/foreseen.ts';
+import { foreseenStep, harmlessOf, hasUnknown } from '../planning/foreseen.ts';
 import { passGate } from './pass-gate.ts';
 import { actionOf, isProtecting, lookAt, plannedStepOf, type Look } from '../planning/look.ts';
 import { sureOfCluster } from './reestablish.ts';
@@ -101,7 +101,7 @@ async function turnOf(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
       if (loop.instance.step.gate?.choose && !(await passGate(planned, loop))) return 'stopped';
       return 'satisfied';
     case 'changes':
-      return advance(planned, loop);
+      return advance(beforeDoubts(planned, loop), loop);
     default:
       if (await override(planned, loop.context)) return 'again';
       return ask(loop, {
@@ -156,6 +156,14 @@ function withoutDoneOnce(look: Look, { instance, context }: StepLoop): Look {
     .filter((item) => item.changes.length > 0);
   if (items.length > 0) return { ...look, found: { ...look.found, items } };
   return { ...look, found: { effect: 'satisfied', because: 'done, says the journal' } };
+}
+
+/** A step that protects asks about a Change that nobody can foresee only after it has made the others. */
+function beforeDoubts(planned: PlannedStep, { instance, gated }: StepLoop): PlannedStep {
+  // a gate of the runbook is asked once, so it must show the doubt
+  if (!planned.protects || gated || instance.step.gate || !hasUnknown(planned)) return planned;
+  const items = harmlessOf(planned.items, 'unknown');
+  return items.length > 0 ? { ...planned, items } : planned;
 }
 
 async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {

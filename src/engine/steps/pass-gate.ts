@@ -1,4 +1,4 @@
-import type { PlannedStep } from '../../model/plan.ts';
+import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import type { Choice } from '../../model/question.ts';
 import type { Gate } from '../../model/runbook.ts';
 import { withRunNamed } from '../../model/short-run.ts';
@@ -61,7 +61,7 @@ export async function askGate(
 /** In the order asked. Each is about exactly what the step would do. */
 function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: boolean): Ask[] {
   const about = subjectOf(planned);
-  const text = `${unknownText(planned)}${gate.message ?? `${planned.title}?`}`;
+  const text = `${unknownText(changesOf(planned))}${gate.message ?? `${planned.title}?`}`;
   const asks: Ask[] = [];
   if (gate.checklist)
     asks.push({

@@ -142,3 +142,27 @@ it('lets an Application go only when its set, which deletes one after the other,
   for (const change of first.flatMap(({ changes }) => changes)) hub.write(change);
   expect((await ready()).map(({ key }) => key)).toEqual(['Application shop']);
 });
+
+const stuck = marked(app('kid', { server: EAST, parent: 'billing' }), {
+  deletionTimestamp: '2026-12-17T18:00:00Z',
+  finalizers: ['resources-finalizer.argocd.argoproj.io'],
+});
+const syncing = {
+  ...app('billing', { server: EAST, set: 'apps', status: { operationState: { phase: 'Running' } } }),
+  operation: { sync: {} },
+};
+
+it.each([
+  ['waits for a hook', [hanging('Deployment')], 'running-sync'],
+  [
+    'is made by a controller that other clusters share',
+    [controller(SETS, 'Deployment'), syncing, app('far', { server: 'https://far.example.com', set: 'apps' })],
+    'shared',
+  ],
+])('does not free a stuck Application before the question, while its parent syncs and %s', async (_, above, name) => {
+  const hub = new Hub(...above, stuck);
+  const blocked = await hub.carryOut('freeze', ALL, of('east'));
+  expect(guardsOf(blocked)).toMatchObject([{ name }]);
+  expect(blocked).toHaveProperty('because', expect.stringContaining('the deletion of Application kid goes on'));
+  expect(hub.find('kid').metadata.finalizers).toEqual(stuck.metadata.finalizers);
+});

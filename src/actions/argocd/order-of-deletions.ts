@@ -1,0 +1,37 @@
+import type { Situation } from '../../model/action.ts';
+import type { Item } from '../../model/change.ts';
+import { hookDoubts, isLeftRunning } from './serving-hooks.ts';
+import type { ApplicationFacts } from './survey.ts';
+
+/**
+ * Whether it deletes or syncs wave by wave, and so may be waiting for an Application below it.
+ * A sync that a person has allowed to run on does not count.
+ */
+export function goesOn(one: ApplicationFacts, situation: Situation): boolean {
+  if (one.terminating && one.cascades) return true;
+  if (isLeftRunning(one)) return hookDoubts([one], situation).length > 0;
+  return one.hasOperation && one.phase === 'Running';
+}
+
+/** Who waits for this Application to be gone, to delete the next object. `sets` are those whose controller is about to stop. */
+export function deleterAbove(
+  one: ApplicationFacts,
+  deleting: ReadonlySet<string>,
+  sets: readonly string[],
+): string | undefined {
+  if (!one.terminating) return undefined;
+  const parent = one.parents.find((name) => deleting.has(name));
+  if (parent !== undefined) return `Application ${parent}`;
+  return sets.includes(one.set ?? '') ? `ApplicationSet ${one.set ?? ''}` : undefined;
+}
+
+/** Without its finalizer an Application is gone at once. One above it that waited for that would delete its other objects. */
+export function waitingItem(item: Item, above: string): Item {
+  return { ...item, ready: 0, because: `waits for ${above} above it, which would go on deleting` };
+}
+
+/** For a question: the deletions that drctl cannot end before it is answered. Empty where there are none. */
+export function cascadesLeft(applications: readonly ApplicationFacts[]): string {
+  const names = applications.filter((one) => one.terminating && one.cascades).map(({ name }) => name);
+  return names.length === 0 ? '' : `. Until you answer, the deletion of Application ${names.join(', ')} goes on`;
+}
