@@ -14,9 +14,9 @@ afterAll(() => place.close());
 
 const CLAIMS = { verb: 'create', resource: 'persistentvolumeclaims' };
 
-/** A run in the middle of the rebind, slow enough to be met there. */
-async function underWay(delayMs = 3_000) {
-  await place.fault({ ...CLAIMS, times: 1 }, { delayMs });
+/** A run in the middle of the rebind, slow enough to be met there: two programs must start meanwhile, also on a busy machine. */
+async function underWay() {
+  await place.fault({ ...CLAIMS, times: 1 }, { delayMs: 12_000 });
   // it may have to outlive a takeover, which waits forty seconds, and the whole recovery after that
   const first = await startUntil(place, [...RUN, '--yes'], 'rebind: PersistentVolume ', { timeout: 110_000 });
   const { run } = await statusOf(place);
@@ -24,8 +24,7 @@ async function underWay(delayMs = 3_000) {
 }
 
 test('a second process on a driven run is turned away with the name of the owner', async () => {
-  // two programs must start in this time, also on a busy machine
-  const { child, ended, run } = await underWay(12_000);
+  const { child, ended, run } = await underWay();
   const second = await place.run(['resume', run, '--yes', '--json']);
   assertCode(second, 6);
   expect(second.json()).toMatchObject({ error: { code: 'DrivenByOther' } });
@@ -93,7 +92,7 @@ test.runIf(process.env['CI'] !== undefined)(
 );
 
 test('a killed process holds nothing: resume goes on without a takeover', async () => {
-  const { child, ended, run } = await underWay(12_000);
+  const { child, ended, run } = await underWay();
   child.kill('SIGKILL');
   await ended;
   await place.control.call('faults.clear');

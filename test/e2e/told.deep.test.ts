@@ -39,7 +39,7 @@ test('two volumes answer to one claim: the question names the flag, which ends i
   const { run } = documentOf(ran);
   const status = await place.run(['status', run, '--json']);
   const flag = `--choose shop/${CLAIM}=${own}`;
-  expect(status.stdout).toContain(` is right: drctl resume ${run} ${flag}`);
+  expect(status.stdout).toContain(` is right: drctl resume ${run.slice(-4)} ${flag}`);
   // with nobody there to say yes, it rests again: what was told has to be remembered
   assertCode(await place.run(['resume', run, ...flag.split(' '), '--json']), 4);
   assertCode(await place.run(['resume', run, '--yes', '--json']), 8);
@@ -54,7 +54,7 @@ test('when the disaster began can be told on resume, once', async () => {
   expect(again.json()).toMatchObject({ error: { code: 'ImpactKnown' } });
 });
 
-test.each(['data-0=vol-1', 'shop/data-0', 'shop/data-0='])(
+test.each(['data-0=vol-1', 'shop/data-0', 'shop/data-0=VOLUME'])(
   '--choose %s is refused before anything is read',
   async (word) => {
     const found = await place.run([...RUN, '--yes', '--choose', word]);

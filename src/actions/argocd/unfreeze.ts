@@ -179,7 +179,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'satisfied',
       because: `nothing more to switch on for ${applications.length} Applications${leftStopped(applications.map(({ holders }) => holders))}`,
-      ...mindOf(seen.mind, byHandOnly(applications).mind),
+      ...mindOf(seen.mind, byHandOnly(applications).mind, failedSyncs(applications)),
     };
   if (wanted.every(({ key }) => stuck.has(key))) return { ...blockedBy([...new Set(stuck.values())]), evidence };
   const marks = applications.filter(isOursAlone).map(({ annotations }) => annotations);
@@ -204,6 +204,17 @@ function byHandOnly(applications: readonly ApplicationFacts[]): { readonly mind?
   return {
     mind: `Argo CD does not sync Application ${first}${more} by itself, and drctl has no note that it did before. If it did: argocd app set ${first} --sync-policy automated`,
   };
+}
+
+/** Auto-sync does not repeat a sync that has failed, or that a freeze has ended (argo-cd docs: auto_sync, "Automated Sync Semantics"). */
+function failedSyncs(applications: readonly ApplicationFacts[]): string | undefined {
+  const [first, ...more] = applications.filter(
+    ({ acts, phase, sync }) => acts && sync === 'OutOfSync' && (phase === 'Failed' || phase === 'Error'),
+  );
+  return (
+    first &&
+    `the last sync of Application ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} has failed or was ended. Argo CD does not repeat it, but any later commit applies all that is in Git. Revert a bad commit now: argocd app diff ${first.name}`
+  );
 }
 
 function blockedBy(reasons: readonly Reason[]): Extract<Planned, { effect: 'blocked' }> {

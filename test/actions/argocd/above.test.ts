@@ -166,3 +166,16 @@ it.each([
   expect(blocked).toHaveProperty('because', expect.stringContaining('the deletion of Application kid goes on'));
   expect(hub.find('kid').metadata.finalizers).toEqual(stuck.metadata.finalizers);
 });
+
+it.each([
+  ['Failed', 'OutOfSync', true],
+  ['Failed', 'Synced', false],
+  ['Succeeded', 'OutOfSync', false],
+])(
+  'after the unfreeze, a last sync in phase %s of an Application that is %s is named: %s',
+  async (phase, status, is) => {
+    const hub = new Hub(app('shop', { server: EAST, status: { sync: { status }, operationState: { phase } } }));
+    const note = noteOf(await hub.plan('unfreeze', ALL, of('east')));
+    expect(note.includes('any later commit applies all that is in Git')).toBe(is);
+  },
+);
