@@ -160,6 +160,29 @@ it.each([
   expect(wrongIn(await look({ ...WELL, objects, files }, ['/m']))).toEqual(wrong);
 });
 
+const entries = (id: string) => ({ inventory: { entries: [{ id, v: 'v1' }] } });
+const installed = (lastDeployed: string) => ({ history: [{ lastDeployed }] });
+
+it.each<[object, RegExp[]]>([
+  [entries('shop_web_apps_Deployment'), [/^bad: .* says Ready, but Deployment web of it is not there.*--force$/]],
+  [entries('other_web_apps_Deployment'), []],
+  [entries('shop_web__Service'), []],
+  [installed('2020-01-01T00:00:00Z'), [/^unseen: .* before namespace shop was made again/]],
+  [installed('2099-01-01T00:00:00Z'), []],
+])('a HelmRelease that says Ready, with %j', async (status, wrong) => {
+  const release = {
+    apiVersion: 'helm.toolkit.fluxcd.io/v2',
+    kind: 'HelmRelease',
+    metadata: { name: 'db', namespace: 'flux-system' },
+    spec: { targetNamespace: 'shop' },
+  };
+  const place = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', creationTimestamp: AFTER } };
+  const live = { ...release, status: { conditions: [{ type: 'Ready', status: 'True' }], ...status } };
+  const files = [{ path: '/m/all.json', text: JSON.stringify(release) }];
+  const found = wrongIn(await look({ ...WELL, objects: [place, claim, volume, live], files }, ['/m']));
+  expect(found).toEqual(wrong.map((one): unknown => expect.stringMatching(one)));
+});
+
 it('a pod on a claim that was given up is not in order beside old data that no pod uses', async () => {
   const young = (one: KubeObject): KubeObject => ({ ...one, metadata: { ...one.metadata, creationTimestamp: AFTER } });
   const objects = [

@@ -16,7 +16,15 @@ import {
 } from '../held-field.ts';
 import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
 import { tooEarlyFor, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
-import { type FluxFacts, fluxControllerOf, fluxMarkOf, labelOf, stoppedKinds, surveyFlux } from './survey.ts';
+import {
+  type FluxFacts,
+  fluxControllerOf,
+  fluxMarkOf,
+  labelOf,
+  stoppedKinds,
+  surveyFlux,
+  withAllBelow,
+} from './survey.ts';
 
 const input = z.strictObject({
   state: z
@@ -92,22 +100,28 @@ async function observeActive(world: ReadWorld, ifAllowed: IfAllowed, isAgain: bo
   };
 }
 
-/** One that says no namespace, or makes another deployer again, may deploy anywhere. */
+/**
+ * One that says no namespace, or makes another deployer again, may deploy anywhere.
+ * One that goes on also resumes those below it that a person has suspended with kubectl (fact 74).
+ */
 async function waitingFor(all: readonly FluxFacts[], world: ReadWorld, situation: Situation): Promise<Seen['waiting']> {
   const held = all.filter((one) => isHeld(heldOf(one), situation));
   const known = new Set(all.map(labelOf));
   const isAnywhere = ({ namespaces, below }: FluxFacts): boolean =>
     namespaces.length === 0 || below.some((name) => !known.has(name));
-  const unfinished = await unfinishedIn(
-    world,
-    [...new Set(held.flatMap((one) => one.namespaces))].toSorted(),
-    situation,
-  );
-  const anywhere = held.some(isAnywhere) ? await waitingAnywhere(world, situation) : [];
+  // each one that drctl holds is asked about by its own name
+  const others = all.filter((one) => !held.includes(one));
+  const reaches = held.map((top) => {
+    const reach = withAllBelow(top, others);
+    return { top, namespaces: [...new Set(reach.flatMap((one) => one.namespaces))], isOpen: reach.some(isAnywhere) };
+  });
+  const named = [...new Set(reaches.flatMap(({ namespaces }) => namespaces))].toSorted();
+  const unfinished = await unfinishedIn(world, named, situation);
+  const anywhere = reaches.some(({ isOpen }) => isOpen) ? await waitingAnywhere(world, situation) : [];
   return Object.fromEntries(
-    held.map((one) => [
-      labelOf(one),
-      isAnywhere(one) ? anywhere : one.namespaces.flatMap((namespace) => unfinished[namespace] ?? []),
+    reaches.map(({ top, namespaces, isOpen }) => [
+      labelOf(top),
+      isOpen ? anywhere : namespaces.flatMap((namespace) => unfinished[namespace] ?? []),
     ]),
   );
 }
@@ -128,7 +142,10 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
       : deployers.toReversed().flatMap((one) => releaseItems(heldOf(one), situation));
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
-    const found = state === 'as-before' ? { because: releaseWords(deployers.map(heldOf), situation) } : {};
+    const found =
+      state === 'as-before'
+        ? { because: releaseWords(deployers.map(heldOf), situation) }
+        : mindOf(...deployers.map(leavingText));
     return { effect: 'changes', items: wanted, ...found };
   }
   const others =
@@ -141,7 +158,7 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const left =
     state === 'suspended'
       ? mindOf(strangersLeft(elsewhere).mind, remoteLeft(remote), heldAgain(held))
-      : stillOff(held, situation);
+      : mindOf(stillOff(held, situation).mind, takenBack(deployers));
   return {
     effect: 'satisfied',
     because: `all ${deployers.length} Kustomizations and HelmReleases ${because}`,
@@ -163,7 +180,22 @@ const BUSY = 'waits for Flux to end what it has begun';
 function suspend(one: FluxFacts, situation: Situation): Item[] {
   const items = holdItems(heldOf(one), true, 'Flux neither applies nor deletes anything for it', situation);
   if (items.length > 0 || !one.isBusy) return items;
-  return [{ key: labelOf(one), changes: [], ready: 0, because: BUSY }];
+  return [{ key: labelOf(one), changes: [], ready: 0, because: leavingText(one) ?? BUSY }];
+}
+
+/** Only a kept volume outlives an uninstall that has begun. */
+function leavingText(one: FluxFacts): string | undefined {
+  if (!one.isLeaving || !one.isBusy) return undefined;
+  const where = one.namespaces.length === 0 ? 'its namespaces' : `namespace ${one.namespaces.join(', ')}`;
+  return `${labelOf(one)} is being deleted, and drctl cannot stop what Flux has begun. To keep the disks, run keep-volumes for ${where} now (with --alongside)`;
+}
+
+/** Flux drops what kubectl has written into an object that it deploys (fact 74). */
+function takenBack(all: readonly FluxFacts[]): string | undefined {
+  const off = new Set(all.filter(({ suspend }) => suspend === true).map(labelOf));
+  const parent = all.find(({ suspend, below }) => suspend !== true && below.some((name) => off.has(name)));
+  const child = parent?.below.find((name) => off.has(name));
+  return parent && `${labelOf(parent)} deploys ${child ?? ''}, and resumes it if it was suspended with kubectl`;
 }
 
 function heldOf(one: FluxFacts): Held {

@@ -19,8 +19,10 @@ export interface FluxFacts {
   readonly operator?: string | undefined;
   /** `spec.suspend` as it reads; null where it is not there. */
   readonly suspend: boolean | null;
-  /** It applies something at this moment. */
+  /** It applies or deletes something at this moment. */
   readonly isBusy: boolean;
+  /** It is being deleted, and Flux is not done with that. An uninstall shows in no condition. */
+  readonly isLeaving: boolean;
   /** Where it deploys to, as far as it says. */
   readonly namespaces: readonly string[];
   /** It deploys by a kubeconfig of its own: mostly to another cluster. */
@@ -45,7 +47,8 @@ export async function surveyFlux(
 }
 
 function factsOf(object: KubeObject): FluxFacts {
-  const { name, namespace = '', uid = '', annotations = {} } = object.metadata;
+  const { name, namespace = '', uid = '', annotations = {}, deletionTimestamp, finalizers = [] } = object.metadata;
+  const isLeaving = deletionTimestamp !== undefined && finalizers.includes('finalizers.fluxcd.io');
   const suspend = fieldOf(object, 'spec', 'suspend');
   return {
     apiVersion: object.apiVersion,
@@ -56,7 +59,8 @@ function factsOf(object: KubeObject): FluxFacts {
     annotations,
     operator: operatorOver(object),
     suspend: typeof suspend === 'boolean' ? suspend : null,
-    isBusy: listAt(object, 'status', 'conditions').some(isProgress) && !isSeenSuspended(object),
+    isBusy: isLeaving || (listAt(object, 'status', 'conditions').some(isProgress) && !isSeenSuspended(object)),
+    isLeaving,
     namespaces: fluxNamespacesOf(object),
     isRemote: fieldOf(object, 'spec', 'kubeConfig') !== undefined,
     below: listAt(object, 'status', 'inventory', 'entries').flatMap((one) => deployerIn(textAt(one, 'id') ?? '')),
@@ -90,6 +94,14 @@ function deployerIn(id: string): string[] {
 
 export function labelOf({ kind, namespace, name }: Pick<FluxFacts, 'kind' | 'namespace' | 'name'>): string {
   return `${kind} ${namespace}/${name}`;
+}
+
+/** It, and all that it deploys over any number of levels. */
+export function withAllBelow(top: FluxFacts, all: readonly FluxFacts[]): FluxFacts[] {
+  const found = new Set([top]);
+  // a Set gives what is added while it is read
+  for (const { below } of found) for (const one of all) if (below.includes(labelOf(one))) found.add(one);
+  return [...found];
 }
 
 function parentsFirst(all: readonly FluxFacts[]): FluxFacts[] {

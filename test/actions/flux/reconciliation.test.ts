@@ -130,6 +130,27 @@ it('does not let go on what would make another deployer again, while any volume 
   // it has never applied anything, and says no namespace
   expect(await plan(held(kustomization('root')))).toMatchObject(early);
   expect(await plan(held(kustomization('root', { targetNamespace: 'web' })))).toMatchObject({ effect: 'changes' });
+
+  // a parent also resumes the one below it that a person has suspended
+  const root = held(kustomization('root', { targetNamespace: 'web' }, [SHOP_ENTRY]));
+  expect(await plan(root, kustomization('shop', { suspend: true, targetNamespace: 'shop' }))).toMatchObject(early);
+  const harmless = await plan(root, kustomization('shop', { suspend: true, targetNamespace: 'blog' }));
+  expect(harmless).toMatchObject({ effect: 'changes' });
+});
+
+it('names a release that is being uninstalled, and waits for it', async () => {
+  const leaving = (one: KubeObject, finalizer: string): KubeObject => ({
+    ...one,
+    metadata: { ...one.metadata, deletionTimestamp: '2026-11-20T11:00:00Z', finalizers: [finalizer] },
+  });
+  const plan = (one: KubeObject) => planIn(fluxReconciliation, SUSPENDED, { objects: [one] });
+  const advice: unknown = expect.stringContaining('run keep-volumes for namespace billing');
+  const suspended = release('db', 'billing', { suspend: true });
+  expect(await plan(leaving(release('db', 'billing'), 'finalizers.fluxcd.io'))).toMatchObject({ mind: advice });
+  expect(itemsOf(await plan(leaving(suspended, 'finalizers.fluxcd.io')))).toMatchObject([
+    { ready: 0, because: advice },
+  ]);
+  expect(await plan(leaving(suspended, 'example.com/other'))).toMatchObject({ effect: 'satisfied' });
 });
 
 describe('where Flux is not installed', () => {
