@@ -30,13 +30,18 @@ export function applicationTargetOf(value: Readonly<Record<string, unknown>>): A
   const finalizers = mapOf(value['metadata'])['finalizers'];
   return {
     destination: {
-      server: textOf(destination['server']) ?? textOf(destination['name']) ?? '',
+      server: plainServer(textOf(destination['server'])) ?? textOf(destination['name']) ?? '',
       namespace: textOf(destination['namespace']) ?? '',
     },
     sources: sourcesOf(spec).map(sourceOf),
     prunes: isTrue(automated['prune']) && automated['enabled'] !== false,
     cascades: Array.isArray(finalizers) && finalizers.some((one) => CASCADE.test(textOf(one) ?? '')),
   };
+}
+
+/** Argo CD drops slashes at the end of an address (argo-cd#4037), and the case of a host means nothing. */
+function plainServer(server: string | undefined): string | undefined {
+  return server?.replace(/\/+$/, '').replace(/^https?:\/\/[\w.:-]+/i, (host) => host.toLowerCase());
 }
 
 /**

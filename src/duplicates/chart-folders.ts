@@ -28,9 +28,12 @@ function leadsTo(path: string, folder: string): boolean {
   return end === '/' ? whole === end : whole.endsWith(end);
 }
 
-/** A template without expressions makes the same object in each release. Of a chart that several Applications install, each of them owns it. */
-export function withChartOwners(manifests: readonly Manifest[]): Manifest[] {
-  const folders = new Set(manifests.flatMap(({ unrendered }) => unrendered?.folder ?? []));
+/**
+ * A template without expressions makes the same object in each release. Of a chart that several Applications install, each of them owns it.
+ * Each one also owns what lies in `crds/`. `charts` are the folders of all charts.
+ */
+export function withChartOwners(manifests: readonly Manifest[], charts: readonly string[]): Manifest[] {
+  const folders = new Set([...charts, ...manifests.flatMap(({ unrendered }) => unrendered?.folder ?? [])]);
   const deployments = manifests
     .filter(({ kind, owner }) => folders.size > 0 && kind === 'Application' && isManaged(owner))
     .flatMap(deploymentsOf);
@@ -41,6 +44,9 @@ export function withChartOwners(manifests: readonly Manifest[]): Manifest[] {
   };
   const installers = new Map([...folders].map((folder) => [folder, installersOf(folder)]));
   return manifests.flatMap((one) => {
+    const chart = one.owner || one.unrendered ? undefined : /^(?:(.*)\/)?crds\//.exec(one.file);
+    const senders = chart ? installers.get(chart[1] ?? '.')?.filter((each) => !each.skipsDefinitions) : undefined;
+    if (senders?.length) return senders.map(({ owner }) => ({ ...one, owner }));
     const all = one.unrendered && !one.deploys ? (installers.get(one.unrendered.folder) ?? []) : [];
     if (all.length < 2) return [one];
     return all.map(({ owner, namespace }) => ({

@@ -28,6 +28,8 @@ export interface Deployment {
   readonly reads: (file: string) => boolean;
   /** Argo CD takes a folder with a `Chart.yaml` for a chart, unless the source says `directory`. */
   readonly findsCharts?: true;
+  /** `helm.skipCrds`: the folder `crds/` of its chart is left out. */
+  readonly skipsDefinitions?: boolean;
   /** The source has settings under `directory`: Argo CD then builds no kustomization in the folder (argo-cd, `ExplicitType`). */
   readonly isDirectory?: boolean;
   /** The settings of programs that Argo CD runs in the folder, and drctl does not. */
@@ -132,6 +134,7 @@ function ofApplication(one: Manifest): Deployment[] {
       fields: {},
       namespace: destination.namespace || undefined,
       recurses: isTrue(directory['recurse']),
+      skipsDefinitions: isTrue(mapOf(source['helm'])['skipCrds']),
       isDirectory: isTrue(directory['recurse']) || ['include', 'exclude'].some((field) => textOf(directory[field])),
       programs: { plugin: source['plugin'] ?? undefined, jsonnet: mapOf(directory['jsonnet']) },
       ...(source['directory'] === undefined && { findsCharts: true }),

@@ -1,6 +1,6 @@
 import { acceptedIn } from '../duplicates/accepted.ts';
 import { takenFrom } from '../duplicates/prune.ts';
-import { apartIn } from '../duplicates/apart.ts';
+import { apartIn, type WhyApart } from '../duplicates/apart.ts';
 import { beginningsAmong } from '../duplicates/beginnings.ts';
 import { certainParts } from '../duplicates/certain-parts.ts';
 import { withChartOwners } from '../duplicates/chart-folders.ts';
@@ -15,7 +15,7 @@ import { DrctlError } from '../model/errors.ts';
 import type { ManifestAccess, NotRead } from '../ports/manifest-files.ts';
 import { excluding } from './excluding.ts';
 import { compareScans, type ManifestChanges } from './manifest-changes.ts';
-import { NOTHING, scanAll, valuesOf, type InputRoot, type Scan } from './scan-manifests.ts';
+import { STDIN, NOTHING, scanAll, valuesOf, type InputRoot, type Scan } from './scan-manifests.ts';
 
 export interface DuplicatesInput {
   readonly roots: readonly InputRoot[];
@@ -153,7 +153,13 @@ function rangeOf(text: string): Range {
 
 async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicates: Duplicate[]; apart: Apart[] }> {
   const all = findCollisions(
-    [...withChartOwners(scan.manifests), ...releasesIn(scan.manifests)],
+    [
+      ...withChartOwners(
+        scan.manifests,
+        scan.unrendered.map(({ folder }) => folder),
+      ),
+      ...releasesIn(scan.manifests),
+    ],
     surroundingsOf(input, scan),
   );
   const collisions = all.filter((one) => !one.isApart);
@@ -161,8 +167,12 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
     collisions.flatMap((collision) => collision.manifests),
     scan,
   );
-  // who names one namespace for all says that they go to one place
-  const whyApart = input.namespace === undefined ? apartIn(collisions, scan.manifests) : () => undefined;
+  const apartOf = apartIn(collisions, scan.manifests);
+  // Who names one namespace says that all for it goes to one place, and so does what is piped in. That says nothing of other namespaces.
+  const isMeant = (one: Manifest): boolean =>
+    (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
+  const whyApart: WhyApart = (collision) =>
+    input.namespace !== undefined && collision.manifests.some(isMeant) ? undefined : apartOf(collision);
   const whyTwice = (one: Manifest): string | undefined => scan.placements.get(one.root)?.whyTwice(one);
   const judging = { strict: input.strict, whyApart, whyTwice, hintOf: beginningsAmong(scan.manifests) };
   const duplicates = collisions

@@ -259,7 +259,7 @@ function nothingIn(path: string): NotRead {
 }
 
 export const NOTHING = 'no Kubernetes object is in it: nothing was compared';
-const STDIN = '(standard input)';
+export const STDIN = '(standard input)';
 
 /** As files below it are shown: from where drctl was started, if it is there. */
 function shownPath(path: string): string {

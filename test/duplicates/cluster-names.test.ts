@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { redirectionText } from '../../src/cli/render/duplicates-changes.ts';
-import { changeOf, findingsOf, flux, manifest } from './folder.ts';
+import { application, changeOf, findingsOf, flux, manifest } from './folder.ts';
 
 function app(name: string, destination: string): string {
   return `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: ${name}, namespace: argocd}\nspec:
-  source: {repoURL: "https://git.example.com/a.git", path: apps/shop}
+  source: {repoURL: "https://git.example.com/deploy.git", path: apps/shop}
   destination: {${destination}, namespace: shop}\n  syncPolicy: {automated: {prune: true}}\n`;
 }
 
@@ -18,6 +18,7 @@ describe('one claim for two destinations', () => {
     ['name: prod', 'name: staging', []],
     [PROD, 'server: "https://staging.example.com"', []],
     ['name: in-cluster', PROD, []],
+    [PROD, 'server: "https://PROD.example.com/"', [expect.stringMatching(/^duplicate /)]],
   ])('%s and %s', async (one, other, found) => {
     expect(await findingsOf({ ...shop, 'argo/a.yaml': app('a', one), 'argo/b.yaml': app('b', other) })).toEqual(found);
   });
@@ -50,4 +51,43 @@ it('two HelmReleases of one release are a duplicate, also in the folder in which
     'clusters/prod/b.yaml': release('b'),
   });
   expect(found).toEqual([expect.stringMatching(/^duplicate Helm release x\/redis/)]);
+});
+
+describe('a definition in crds/ of a chart', () => {
+  const definition = (more: string) =>
+    manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'widgets.example.com', undefined, more);
+  const installing = (name: string, destination: string, more = ''): string =>
+    app(name, destination).replace('apps/shop', `charts/${name}${more}`);
+  const world = (one: string, other: string) => ({
+    'root.yaml': application('root', 'argo'),
+    'argo/a.yaml': one,
+    'argo/b.yaml': other,
+    ...Object.fromEntries(
+      ['a', 'b'].flatMap((name) => [
+        [`charts/${name}/Chart.yaml`, `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n`],
+        [`charts/${name}/crds/all.yaml`, definition(name)],
+      ]),
+    ),
+  });
+
+  it.each([
+    ['one cluster', installing('b', PROD), [expect.stringMatching(/^duplicate /)]],
+    ['two clusters', installing('b', 'server: "https://staging.example.com"'), []],
+  ])('belongs to the Application that installs it: %s', async (_, other, found) => {
+    expect(await findingsOf(world(installing('a', PROD), other))).toEqual(found);
+  });
+
+  it('belongs to none that skips it', async () => {
+    const [one, other] = [
+      installing('a', 'name: in-cluster'),
+      installing('b', 'name: in-cluster', ', helm: {skipCrds: true}'),
+    ];
+    expect(await findingsOf(world(one, other))).toEqual([expect.stringMatching(/^possible /)]);
+  });
+});
+
+it('--namespace says nothing of a file that names its own, and that nobody deploys', async () => {
+  const old = { 'old/a.yaml': manifest('v1', 'PersistentVolumeClaim', 'data', 'shop', 'other') };
+  const files = { ...shop, ...old, 'argo/a.yaml': app('a', 'name: in-cluster') };
+  expect(await findingsOf(files, { namespace: 'web' })).toEqual(POSSIBLE);
 });
