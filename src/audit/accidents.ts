@@ -135,16 +135,17 @@ export function accidentsIn(view: ClusterView, hidden: ReadonlyMap<string, strin
       // the view has it as the event found it, which may be resumed
       view.put(thing);
       const deletes = follows.flatMap((one) => deletedBy(one, view) ?? []);
-      return deletes.length === 0
-        ? []
-        : [
-            {
-              text: `${nameOf(thing)} ${how}${definitionText(follows) || ownerText(follows, view)}${unlessText(thing, happens)}${resumedText(thing)}`,
-              check: showOf(thing),
-              deletes,
-              isByGit,
-            },
-          ];
+      const inside = Map.groupBy(follows, ({ object }) => object.namespace);
+      // one for each namespace, so that it names no owner of other claims
+      return [...Map.groupBy(deletes, ({ namespace }) => namespace)].map(([namespace, own]) => {
+        const near = [...(inside.get(undefined) ?? []), ...(inside.get(namespace) ?? [])];
+        return {
+          text: `${nameOf(thing)} ${how}${definitionText(near) || ownerText(near, view)}${unlessText(thing, happens)}${resumedText(thing)}`,
+          check: showOf(thing),
+          deletes: own,
+          isByGit,
+        };
+      });
     }),
   );
   const forced = view.ofKind(KUSTOMIZE, 'Kustomization').flatMap((deployer): Accident[] => {

@@ -7,7 +7,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import { counted } from '../model/counted.ts';
 import { formatDuration } from '../model/duration.ts';
 import { canBeCopied, disksIn, doubtOfDriver, keyOfClaim, madeAt, mayBeSkipped, volumeOf } from './disks.ts';
-import { isLeftOut, isOptedOut, lacksVolumes } from './left-out.ts';
+import { isLeftOut, staysOutOfFiles, lacksVolumes } from './left-out.ts';
 import { type Copy, databaseOf, marksOf } from './named-copies.ts';
 import type { Seen } from './seen.ts';
 import { doubtOfStorage } from './served.ts';
@@ -75,7 +75,7 @@ function doubtOf(
   if (empty.has(key))
     return `Backup ${name} found claim ${claim.object.metadata.name} empty, and stored nothing of it. Look whether it is empty.`;
   if (named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true && lacksVolumes(object))
-    return `Backup ${name} has the files, and no PersistentVolumes. A claim that is restored from it stays Pending.`;
+    return `Backup ${name} has the files, but leaves claims or PersistentVolumes out. A restore from it fails, or its claim stays Pending.`;
   // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)
   if (fieldOf(object, 'spec', 'resourcePolicy') !== undefined && !named.has(key) && !snapshots.has(key))
     return `Backup ${name} has a volume policy, which may leave disks out: see velero backup describe --details.`;
@@ -162,7 +162,7 @@ function waits(claim: Thing, { view, backups }: Seen): boolean {
   const newest = backups.find((one) => concerns(one, claim.object.metadata.namespace ?? ''));
   if (!newest || madeAt(claim, view) <= newest.at) return false;
   // what stays out of the files needs a snapshot, and nothing shows that this Velero can take one
-  if (newest.hasFiles && newest.copies === 0 && isOptedOut(claim, view)) return false;
+  if (newest.hasFiles && newest.copies === 0 && staysOutOfFiles(claim, view)) return false;
   return canBeCopied(claim, view) && view.ofKind('velero.io', 'Schedule').some((one) => willCopy(one, claim, view));
 }
 
@@ -172,7 +172,7 @@ function willCopy({ object }: Thing, claim: Thing, view: ClusterView): boolean {
   const next = { ...object, spec: template };
   const hasDisks =
     template['snapshotVolumes'] !== false ||
-    (template['defaultVolumesToFsBackup'] === true && !isOptedOut(claim, view));
+    (template['defaultVolumesToFsBackup'] === true && !staysOutOfFiles(claim, view));
   return (
     hasDisks && concerns(backupFactsOf(next), claim.object.metadata.namespace ?? '') && !isLeftOut(next, claim, view)
   );

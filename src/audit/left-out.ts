@@ -25,13 +25,17 @@ export function isLeftOut(backup: KubeObject, claim: Thing, view: ClusterView): 
   );
 }
 
-/** Whether a backup leaves PersistentVolumes out. Velero then restores a claim with the name of its old volume (velero#9198). */
+/**
+ * Whether a backup leaves claims or PersistentVolumes out. Velero then restores no claim (velero#7045), or one with the name of its old
+ * volume (velero#9198).
+ */
 export function lacksVolumes(backup: KubeObject): boolean {
   const names = namesOf('PersistentVolume');
   const excluded = textsAt(backup, 'spec', 'excludedClusterScopedResources');
   return (
     fieldOf(backup, 'spec', 'includeClusterResources') === false ||
     leavesOutKind(backup, 'Resources', names) ||
+    KIND_FILTERS.some((filter) => leavesOutKind(backup, filter, namesOf('PersistentVolumeClaim'))) ||
     excluded.some((one) => one === '*' || names.includes(one.toLowerCase()))
   );
 }
@@ -61,8 +65,9 @@ function podLabelsOf(claim: Thing, view: ClusterView): Labels[] {
   return podsOf(claim, view).map(({ pod }) => (fieldOf(pod, 'metadata', 'labels') ?? {}) as Labels);
 }
 
-/** Whether each of its pods keeps the claim out of file backups (velero docs: file-system-backup, "Using the opt-out approach"). */
-export function isOptedOut(claim: Thing, view: ClusterView): boolean {
+/** Whether file backups skip the claim: it is a raw block device, or each of its pods opts out (velero docs: file-system-backup). */
+export function staysOutOfFiles(claim: Thing, view: ClusterView): boolean {
+  if (textAt(claim.object, 'spec', 'volumeMode') === 'Block') return true;
   const pods = podsOf(claim, view);
   const excludedBy = (pod: unknown): string[] =>
     textAt(pod, 'metadata', 'annotations', 'backup.velero.io/backup-volumes-excludes')?.split(',') ?? [];

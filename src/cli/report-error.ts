@@ -102,6 +102,8 @@ function flagsMeantBy(error: object): string {
   const known = Object.keys(parse?.input?.flags ?? {}).map((name) => `--${name}`);
   const near = (Array.isArray(flags) ? flags : []).flatMap((flag) => nearestWord(String(flag), known) ?? []);
   const [first] = Array.isArray(flags) ? flags : [];
+  if (first === '--context' && known.includes('--target'))
+    return '; this command takes --target NAME. To make a context a target: drctl target add --help';
   if (near.length === 0 && typeof first === 'string' && first.startsWith('--') && known.includes('--param'))
     return `; a parameter of the runbook is given as --param ${first.slice(2).replace(/=.*/s, '')}=VALUE`;
   return near.length === 0 ? '' : `; did you mean ${near.join(' ')}?`;

@@ -267,6 +267,7 @@ const KEPT_FIELDS = [
   'volumeName',
   'claimRef',
   'storageClassName',
+  'volumeMode',
   'awsElasticBlockStore',
 ];
 

@@ -60,6 +60,8 @@ describe('a copy needs a sign that it outlives the namespace', () => {
     [{ includedResources: ['pods', 'pvc'] }, 1],
     [{ excludedResources: ['persistentvolumes'] }, 1],
     [{ includeClusterResources: false }, 1],
+    [{ excludedResources: ['persistentvolumeclaims'] }, 1],
+    [{ includedNamespaceScopedResources: ['pods'] }, 1],
     [{ excludedClusterScopedResources: ['*'] }, 1],
     [{ includedResources: ['pods', 'pvc', 'pv'] }, 0],
     [{ includedClusterScopedResources: ['storageclasses'] }, 0],
