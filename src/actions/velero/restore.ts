@@ -285,7 +285,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const lost = formatDuration(Math.max(0, Date.parse(impactAt) - Date.parse(startedAt)));
   const because = `from backup ${name}, begun ${startedAt}: the last ${lost} before the incident start are not in it`;
   // a new cluster finds all of its old backups, and those of other clusters that use the same storage
-  const mind = `this cluster did not make the backup, or has lost its record. If other clusters write to that storage, check that it is yours: velero backup describe ${name}`;
+  const mind = `Velero has read this backup from its storage. If other clusters write there too, check that it is of this cluster: velero backup describe ${name}`;
   return {
     effect: 'changes',
     items: [newItem(given, chosen.backup, because, situation)],

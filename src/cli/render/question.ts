@@ -155,11 +155,9 @@ function thenTexts(titles: readonly string[] = [], lead = 'Without'): string[] {
 }
 
 /** A command stands last, and without a full stop. */
-function undoText({ reversible, follows }: Card): string {
+function undoText({ reversible }: Card): string {
   const found = commandIn(reversible);
-  return found
-    ? `${follows ? 'The steps after it stay done. ' : ''}${found.lead} ${found.command}`
-    : sentence(reversible);
+  return found ? `${found.lead} ${found.command}` : sentence(reversible);
 }
 
 function decideText(card: Card | undefined, now: number): string[] {
@@ -167,7 +165,7 @@ function decideText(card: Card | undefined, now: number): string[] {
   const due = Date.parse(card.decideBy);
   const left = due - now;
   return [
-    `${minuteText(due, now)}, ${left < 0 ? `was due ${formatDuration(-left)} ago` : `${formatDuration(left)} left`}, to meet the time objective of the runbook`,
+    `${minuteText(due, now)}, ${left < 0 ? `was due ${formatDuration(-left)} ago` : `${formatDuration(left)} left`}: the runbook's limit for this answer`,
   ];
 }
 

@@ -34,7 +34,8 @@ export function unfinishedLines(state: RunState, width: number): string[] {
     ...about(
       'DIFFERENT',
       ({ regressed }) => regressed !== undefined,
-      ({ regressed = '' }) => `: ${regressed === UNDONE ? 'undone by drctl undo' : `it needs ${regressed}`}`,
+      ({ regressed = '' }) =>
+        `: ${regressed === UNDONE ? 'undone by drctl undo' : `at the last look it needed ${regressed}`}`,
     ),
   ];
 }

@@ -87,7 +87,7 @@ function reversibleOf(changes: readonly Change[], command?: string): string {
   if (worst === 'opaque') return 'Not known: drctl cannot see the effects';
   const back = changes.filter((change) => hasWayBack(change)).length;
   if (back === 0) return 'Not by drctl';
-  const what =
-    back === changes.length ? 'only the changes of this step' : `only ${back} of the ${changes.length} changes`;
-  return command === undefined ? `An undo sets back ${what}` : `After a pause, this sets back ${what}: ${command}`;
+  const what = back === changes.length ? 'this step' : `only ${back} of its ${changes.length} changes`;
+  const text = `You can undo ${what}. Later steps stay done`;
+  return command === undefined ? text : `${text}. Pause the run, and type: ${command}`;
 }
