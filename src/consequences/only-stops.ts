@@ -27,7 +27,7 @@ export function onlyStops(change: Change): boolean {
   if (!isJsonObject(metadata) || !isDeepStrictEqual(spec, stop)) return false;
   const { uid: _, annotations = {}, ...more } = metadata;
   const isNoted = isJsonObject(annotations) && Object.keys(annotations).every((key) => NOTES.test(key));
-  // a read-only location ends unfinished backups: `velero/location` has looked for them, a plain patch has not
+  // a read-only location ends unfinished backups: `velero/location` and its undo have looked for them, a plain patch has not
   if (change.object.kind === 'BackupStorageLocation' && isDeepStrictEqual(annotations, {})) return false;
   return isNoted && Object.keys({ ...rest, ...more }).length === 0;
 }

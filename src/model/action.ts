@@ -108,7 +108,7 @@ export type Planned =
     };
 
 /** An action by its name, with its input. */
-export interface Ender {
+export interface Opposite {
   readonly uses: string;
   readonly with: JsonObject;
 }
@@ -127,8 +127,8 @@ export interface ActionSignature {
   readonly undoes?: string;
   /** Where the same action also takes back what it establishes: whether this input establishes it. Absent: always. */
   mayProtect?(input: Json): boolean;
-  /** The step that ends this protection with care, for `with` as it is written. `drctl undo` only reverses writes, so it asks that step what speaks against it. */
-  endedBy?(input: JsonObject): Ender;
+  /** The step that does the opposite with care, for `with` as it is written. `drctl undo` only reverses writes, so it asks that step what speaks against it. */
+  undoneBy?(input: JsonObject): Opposite | undefined;
   /** The namespace whose data or workloads it brings back: it is looked at once more before the run may call them recovered. */
   recovers?(input: Json): string;
   /** The volumes that the runbook itself has chosen, by `namespace/claim`: the last look holds the claims to them. */
@@ -157,7 +157,7 @@ export interface ActionSpec<World, Input, Seen> {
   establishes?: string;
   undoes?: string;
   mayProtect?(input: Input): boolean;
-  endedBy?: (input: JsonObject) => Ender;
+  undoneBy?: (input: JsonObject) => Opposite | undefined;
   touches(input: Input): readonly Scope[];
   recovers?(input: Input): string;
   chooses?(input: Input): Readonly<Record<string, string>>;
@@ -180,7 +180,7 @@ export function defineAction<World, Input, Seen>(spec: ActionSpec<World, Input, 
     ...(spec.establishes !== undefined && { establishes: spec.establishes }),
     ...(spec.undoes !== undefined && { undoes: spec.undoes }),
     ...(spec.mayProtect && { mayProtect: (input: Json) => spec.mayProtect?.(parse(input)) ?? true }),
-    ...(spec.endedBy && { endedBy: spec.endedBy }),
+    ...(spec.undoneBy && { undoneBy: spec.undoneBy }),
     touches: (input) => spec.touches(parse(input)),
     ...(spec.recovers && { recovers: (input: Json) => spec.recovers?.(parse(input)) ?? '' }),
     ...(spec.chooses && { chooses: (input: Json) => spec.chooses?.(parse(input)) ?? {} }),

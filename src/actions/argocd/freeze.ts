@@ -73,7 +73,7 @@ export const argocdFreeze = defineAction<ReadWorld, Input, Seen>({
   kind: 'converge',
   input,
   establishes: 'freeze',
-  endedBy: (given) => ({ uses: 'argocd/unfreeze', with: given }),
+  undoneBy: (given) => ({ uses: 'argocd/unfreeze', with: given }),
   touches: ({ argocdNamespace, destination }) => [
     // teams may keep theirs in namespaces of their own
     ...onEitherCluster({ verbs: ['patch'], kinds: ['Application'], worst: 'disruptive' }),

@@ -64,6 +64,7 @@ export const argocdUnfreeze = defineAction<ReadWorld, Input, Seen>({
   summary: 'Give Argo CD back what the freeze took, after a look at what it would prune',
   kind: 'converge',
   input,
+  undoneBy: (given) => ({ uses: 'argocd/freeze', with: given }),
   undoes: 'freeze',
   touches: ({ argocdNamespace }) => [
     ...onEitherCluster({ verbs: ['patch'], kinds: ['Application'], worst: 'disruptive' }),

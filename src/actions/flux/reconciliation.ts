@@ -59,7 +59,10 @@ export const fluxReconciliation = defineAction<ReadWorld, Input, Seen>({
   input,
   establishes: 'suspension',
   mayProtect: ({ state }) => state === 'suspended',
-  endedBy: () => ({ uses: 'flux/reconciliation', with: { state: 'as-before' } }),
+  undoneBy: ({ state }) => ({
+    uses: 'flux/reconciliation',
+    with: { state: state === 'as-before' ? 'suspended' : 'as-before' },
+  }),
   touches: () => [
     { endpoint: 'cluster', verbs: ['patch'], kinds: ['Kustomization', 'HelmRelease'], worst: 'safe' },
     markReads(),

@@ -43,6 +43,8 @@ export const veleroLocation = defineAction<ReadWorld, Input, Seen | undefined>({
   input,
   establishes: 'backups-kept',
   mayProtect: ({ state }) => state === 'read-only',
+  undoneBy: (given) =>
+    given['state'] === 'as-before' ? { uses: 'velero/location', with: { ...given, state: 'read-only' } } : undefined,
   touches: ({ veleroNamespace }) => [
     ...onEitherCluster({
       verbs: ['patch'],

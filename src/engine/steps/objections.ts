@@ -1,21 +1,49 @@
+import type { Change } from '../../model/change.ts';
+import { isJsonObject } from '../../model/json.ts';
+import { labelOf } from '../../model/object-ref.ts';
 import { baseOf, instancesOf } from '../planning/environment.ts';
-import { actionOf, lookAt } from '../planning/look.ts';
+import { actionOf, isProtecting, type Look, lookAt } from '../planning/look.ts';
 import type { RunContext } from './run-context.ts';
 
 /**
- * Why the protection of a step should not end now, in the words of the action that ends it in a runbook. So an undo knows all that
- * `argocd/unfreeze` knows. `id` names a step or one key of it. A look that fails is an objection too.
+ * What speaks against the undo of a step, in the words of the action that does the same in a runbook. So an undo knows all that
+ * `argocd/unfreeze` or `argocd/freeze` knows. `id` names a step or one key of it. A look that fails is an objection too.
  */
 export async function objectionsTo(
   id: string,
+  undo: readonly Change[],
   { runbook, planning, environment }: Pick<RunContext, 'runbook' | 'planning' | 'environment'>,
 ): Promise<string[]> {
   const step = runbook.phases.flatMap((phase) => phase.steps).find((one) => one.id === baseOf(id));
-  const ender = step && actionOf(planning.catalogue, step.uses).endedBy?.(step.with);
-  if (!step || !ender) return [];
-  const instances = instancesOf({ ...step, ...ender }, environment(), planning.expressions);
+  const opposite = step && actionOf(planning.catalogue, step.uses).undoneBy?.(step.with);
+  if (!step || !opposite) return [];
+  const instances = instancesOf({ ...step, ...opposite }, environment(), planning.expressions);
   if ('waitsFor' in instances) return [];
-  const meant = instances.filter((one) => id === step.id || one.id === id);
-  const looks = await Promise.all(meant.map((one) => lookAt(one, environment(), planning)));
-  return [...new Set(looks.flatMap(({ found }) => (found.effect === 'blocked' ? [found.because] : [])))];
+  const texts = instances
+    .filter((one) => id === step.id || one.id === id)
+    .map(async (one) => {
+      const { found } = await lookAt(one, environment(), planning);
+      if (found.effect === 'blocked') return [found.because];
+      return isProtecting(one, environment(), planning) ? differences(found, undo) : [];
+    });
+  return [...new Set((await Promise.all(texts)).flat())];
+}
+
+/** An undo brings a protection back by reversing writes. The action that protects may do more by now, or leave an object alone. */
+function differences(found: Look['found'], undo: readonly Change[]): string[] {
+  if (found.effect !== 'changes') return [];
+  const written = new Set(undo.flatMap(partsOf));
+  const more = found.items.find(({ changes }) => changes.flatMap(partsOf).some((part) => !written.has(part)));
+  const planned = new Set(found.items.flatMap(({ changes }) => changes.flatMap(partsOf)));
+  const doesLess = [...written].some((part) => !planned.has(part));
+  return [
+    ...(more ? [`an undo does not stop all of ${more.key}: ${more.because}. Run protect-data instead`] : []),
+    ...(doesLess && found.mind !== undefined ? [found.mind] : []),
+  ];
+}
+
+/** `Application argocd/shop spec`. Notes count only where nothing else is written. */
+function partsOf({ object, after }: Change): string[] {
+  const fields = isJsonObject(after) ? Object.keys(after).filter((field) => field !== 'metadata') : [];
+  return (fields.length === 0 ? ['metadata'] : fields).map((field) => `${labelOf(object)} ${field}`);
 }

@@ -14,7 +14,14 @@ import { baseOf, type Instance } from '../planning/environment.ts';
 import { actionOf } from '../planning/look.ts';
 import { performItems } from '../performing/execute.ts';
 import { kindOf } from '../planning/kind-of.ts';
-import { consequenceLines, foreseenChanges, hasUnknown, refusalOf, type Foreseeing } from '../planning/foreseen.ts';
+import {
+  consequenceLines,
+  foreseenChanges,
+  hasUnknown,
+  refusalOf,
+  unknownText,
+  type Foreseeing,
+} from '../planning/foreseen.ts';
 import { Patience } from '../time.ts';
 import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
@@ -120,7 +127,7 @@ export async function undoStep(step: string, context: RunContext): Promise<Undon
   const planned = plannedUndo(instance, plan);
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
-  const objections = await objectionsTo(step, context);
+  const objections = await objectionsTo(step, plan.changes, context);
   if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
@@ -207,7 +214,7 @@ function undoQuestion(planned: PlannedStep, plan: UndoPlan, objections: readonly
       objections,
       after: doneIn(context.recorder.state, planned.id).length,
     },
-    text: `${objections.map((one) => `NOT SAFE: ${one}. `).join('')}Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'other change')} will not be undone.`}${stillNeededText(plan.step, context)}`,
+    text: `${objections.map((one) => `NOT SAFE: ${one}. `).join('')}${unknownText(plan.changes)}Undo ${counted(plan.changes.length, 'change')} of "${planned.title.replace('Undo: ', '')}"?${left.length === 0 ? '' : ` ${counted(left.length, 'other change')} will not be undone.`}${stillNeededText(plan.step, context)}`,
     notes: {
       details: [...back, ...consequenceLines(plan.changes), ...left],
       whenNo: 'Nothing is undone',

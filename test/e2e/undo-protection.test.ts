@@ -1,0 +1,49 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { adminOf } from './admin.ts';
+import { assertCode, Place, until } from './program.ts';
+import { documentOf } from './runs.ts';
+
+const BACKUPS = { group: 'velero.io', version: 'v1', resource: 'backups' };
+const RUNBOOK = `apiVersion: drctl/v1
+kind: Runbook
+metadata: {name: close-and-open, title: Close the storage and open it, owners: [test]}
+useWhen: a test asks for it
+phases:
+  - id: both
+    steps:
+      - {id: close, uses: velero/location, with: {state: read-only}}
+      - {id: open, uses: velero/location, with: {state: as-before}}
+`;
+let place: Place;
+
+beforeAll(async () => {
+  place = await Place.open('argocd-deleted-stateful-app');
+}, 120_000);
+
+afterAll(() => place.close());
+
+test('an undo that makes the backup storage read-only again asks while a backup is written, and no flag answers', async () => {
+  const file = join(place.program.home, 'close-and-open.yaml');
+  writeFileSync(file, RUNBOOK);
+  const ran = await place.run(['run', file, '--target', 'sandbox', '--json', '--yes']);
+  assertCode(ran, 0);
+  const api = await adminOf(place);
+  const backups = async () => (await api.list(BACKUPS, { namespace: 'velero' })).items;
+  await until('Velero to list a backup', async () => (await backups()).length > 0);
+  const [backup] = await backups();
+  const setPhase = (phase: string) =>
+    api.patch(BACKUPS, backup?.metadata.name ?? '', 'velero', 'merge', { status: { phase } });
+  const undo = () => place.run(['undo', documentOf(ran).run, 'open', '--yes']);
+
+  await setPhase('WaitingForPluginOperations');
+  place.forgetAudit();
+  const asked = await undo();
+  assertCode(asked, 4);
+  expect(asked.stdout.replace(/\s+/g, ' ')).toContain('NOT SAFE: Velero still writes backup');
+  expect(place.changes()).toEqual([]);
+
+  await setPhase('Completed');
+  assertCode(await undo(), 0);
+}, 120_000);
