@@ -6,7 +6,7 @@ export function comparedCommits(application: KubeObject): string[] {
   return commitsIn(fieldOf(application, 'status', 'sync'));
 }
 
-/** Those of its last sync that has succeeded. A sync that has failed or was ended may have applied nothing. */
+/** The commits of its last successful sync. A sync that has failed or was ended may have applied nothing. */
 export function appliedCommits(application: KubeObject): string[] {
   const operation = fieldOf(application, 'status', 'operationState');
   return textAt(operation, 'phase') === 'Succeeded'

@@ -168,7 +168,7 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
     scan,
   );
   const apartOf = apartIn(collisions, scan.manifests);
-  // Who names one namespace says that all for it goes to one place, and so does what is piped in. That says nothing of other namespaces.
+  // --namespace says that its objects, and piped input, go to one cluster. It says nothing about other namespaces.
   const isMeant = (one: Manifest): boolean =>
     (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
   const whyApart: WhyApart = (collision) =>

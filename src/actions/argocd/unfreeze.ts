@@ -214,7 +214,7 @@ function failedSyncs(applications: readonly ApplicationFacts[]): string | undefi
   );
   return (
     first &&
-    `the last sync of Application ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} has failed or was ended. Argo CD does not repeat it, but any later commit applies all that is in Git. Revert a bad commit now: argocd app diff ${first.name}`
+    `the last sync of Application ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} has failed or was ended. Argo CD does not repeat it, but any later commit applies all that is in Git. If Git has a bad commit, revert it now. See what would change: argocd app diff ${first.name}`
   );
 }
 

@@ -190,7 +190,7 @@ function suspend(one: FluxFacts, situation: Situation): Item[] {
 function leavingText(one: FluxFacts): string | undefined {
   if (!one.isLeaving || !one.isBusy) return undefined;
   const where = one.namespaces.length === 0 ? 'its namespaces' : `namespace ${one.namespaces.join(', ')}`;
-  return `${labelOf(one)} is being deleted, and drctl cannot stop what Flux has begun. To keep the disks, run keep-volumes for ${where} now (with --alongside)`;
+  return `${labelOf(one)} is being deleted, and drctl cannot stop what Flux has begun. To keep the disks, run keep-volumes for ${where} now, with --alongside RUN`;
 }
 
 /** Flux drops what kubectl has written into an object that it deploys (fact 74). */

@@ -30,7 +30,7 @@ export async function objectionsTo(
 }
 
 /** An undo brings a protection back by reversing writes. The action that protects may do more by now, or leave an object alone. */
-function differences(found: Look['found'], undo: readonly Change[]): string[] {
+export function differences(found: Look['found'], undo: readonly Change[]): string[] {
   if (found.effect !== 'changes') return [];
   const written = new Set(undo.flatMap(partsOf));
   const more = found.items.find(({ changes }) => changes.flatMap(partsOf).some((part) => !written.has(part)));

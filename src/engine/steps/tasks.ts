@@ -95,7 +95,7 @@ async function doneBy(
 }
 
 function neededText(before: string | undefined): string {
-  return before === undefined ? '' : `\nThis step waits for it: ${before}`;
+  return before === undefined ? '' : `\nA later step needs this: ${before}`;
 }
 
 function textOf({ after }: Change, field: 'instruction' | 'ifNo', run: string): string | undefined {
