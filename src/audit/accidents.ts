@@ -4,7 +4,7 @@ import { dataOf } from '../consequences/data.ts';
 import { flux } from '../consequences/rules/flux.ts';
 import { HELM, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
 import type { ConsequenceRule, ObjectEvent } from '../consequences/rule.ts';
-import { isSuspended, nameOf, refOf, type Thing } from '../consequences/thing.ts';
+import { isLeaving, isSuspended, nameOf, refOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt } from '../inventory/fields.ts';
 import { isOfOnePod, isWorkClaim } from '../inventory/work-claims.ts';
 import type { Consequence } from '../model/change.ts';
@@ -252,8 +252,4 @@ function deletedBy({ effect, object, data }: Consequence, view: ClusterView): De
     return undefined;
   // where its volume is deleted first, the consequence has no data any more
   return { kind, namespace, name, isLost: data === 'lost' || (thing !== undefined && dataOf(thing, view) === 'lost') };
-}
-
-function isLeaving(thing: Thing): boolean {
-  return thing.object.metadata.deletionTimestamp !== undefined;
 }

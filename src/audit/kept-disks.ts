@@ -2,6 +2,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import { dataOf } from '../consequences/data.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { writtenBackOf } from '../inventory/deployed.ts';
+import { textAt } from '../inventory/fields.ts';
 import { counted } from '../model/counted.ts';
 import { volumeOf } from './disks.ts';
 import { inManifest, keepDiskOf } from './mends.ts';
@@ -15,7 +16,9 @@ export interface Keeping {
 
 /** For claims that are about to go. */
 export function keepingOf(claims: readonly Thing[], view: ClusterView): Keeping {
-  const patches = claims.filter((claim) => dataOf(claim, view) === 'lost').map(keepDiskOf);
+  const patches = claims
+    .filter((claim) => dataOf(claim, view) === 'lost')
+    .map(({ object }) => keepDiskOf(textAt(object, 'spec', 'volumeName') ?? ''));
   const { fix, doubt } = keepingInGit(claims.flatMap((claim) => volumeOf(claim, view) ?? []));
   return { fix: [...patches, ...fix], doubt };
 }

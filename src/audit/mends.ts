@@ -1,5 +1,5 @@
 import { nameOf, refOf, type Thing } from '../consequences/thing.ts';
-import { textAt } from '../inventory/fields.ts';
+import { deployerOf } from '../inventory/deployed.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { commandLine } from '../model/quote.ts';
 
@@ -14,8 +14,8 @@ export function showOf(thing: Thing): string {
 }
 
 /** From then on the disk outlives its claim. */
-export function keepDiskOf({ object }: Thing): string {
-  return `kubectl patch pv ${textAt(object, 'spec', 'volumeName') ?? ''} -p '${RETAIN}'`;
+export function keepDiskOf(volume: string): string {
+  return `kubectl patch pv ${volume} -p '${RETAIN}'`;
 }
 
 /** What to write into Git for these volumes, which their own manifests would set back. */
@@ -25,10 +25,28 @@ export function inManifest(volumes: readonly Thing[]): string {
   return `in Git: persistentVolumeReclaimPolicy: Retain in the manifest of PersistentVolume ${first}${others}`;
 }
 
+/**
+ * A change of something that a manifest says. It lasts only until that manifest is applied again, so the change in Git comes first.
+ *
+ * @param inGit The same change, as one makes it in the manifest: `paused: false`.
+ */
+export function edit(thing: Thing, verb: string, flags: readonly string[], inGit: string): string[] {
+  const by = deployerOf(thing.object);
+  const who = by === undefined ? `if ${nameOf(thing)} has a manifest, the next deployment undoes` : `${by} has deployed ${nameOf(thing)}, and can undo`; // prettier-ignore
+  return [
+    `${who} the command below. So first change the manifest (${inGit}) and deploy it, or stop that deployer`,
+    commandLine(['kubectl', verb, ...wordsOf(thing), ...flags]),
+  ];
+}
+
+export type RetentionField = 'whenScaled' | 'whenDeleted';
+
 /** From then on the set leaves its claims, and its members find them again. */
-export function keepClaimsOf(set: Thing, field: 'whenScaled' | 'whenDeleted' = 'whenScaled'): string {
-  const patch = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { [field]: 'Retain' } } });
-  return commandLine(['kubectl', 'patch', ...wordsOf(set), '--type=merge', '-p', patch]);
+export function keepClaimsOf(set: Thing, fields: readonly RetentionField[]): string[] {
+  const policy = Object.fromEntries(fields.map((field) => [field, 'Retain']));
+  const patch = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: policy } });
+  const inGit = `persistentVolumeClaimRetentionPolicy.${fields.join(' and .')}: Retain`;
+  return edit(set, 'patch', ['--type=merge', '-p', patch], inGit);
 }
 
 /** Its controller looks at it again. */
@@ -79,9 +97,8 @@ export function spareFromFlux(thing: Thing): string {
   ]);
 }
 
-/** `application.argoproj.io -n argocd shop`. */
-/** Type, namespace and name, as kubectl takes them. */
-export function wordsOf(thing: Thing): string[] {
+/** Type, namespace and name, as kubectl takes them: `application.argoproj.io -n argocd shop`. */
+function wordsOf(thing: Thing): string[] {
   const { apiVersion = '', kind, namespace, name } = refOf(thing);
   const group = groupOf(apiVersion);
   const type = kind === 'PersistentVolumeClaim' ? 'pvc' : `${kind.toLowerCase()}${group && `.${group}`}`;

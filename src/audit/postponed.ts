@@ -6,7 +6,7 @@ import type { ConsequenceRule } from '../consequences/rule.ts';
 import { pruningOf } from '../consequences/rules/argocd-applications.ts';
 import { isKept, managedBy } from '../consequences/rules/argocd-resources.ts';
 import { KUSTOMIZE, tellsFlux } from '../consequences/rules/flux-resources.ts';
-import { isHook, isKind, nameOf, type Thing } from '../consequences/thing.ts';
+import { isLeaving, isHook, isKind, nameOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { besideGuard, guardIn } from './guarded.ts';
 import { isDeployer, letGo, loosen, showOf, spareFromFlux, spareFromPrune } from './mends.ts';
@@ -162,8 +162,4 @@ function counts(thing: Thing, view: ClusterView): boolean {
     isKind(thing, 'apps', 'StatefulSet') ||
     (isKind(thing, '', 'PersistentVolumeClaim') && dataOf(thing, view) !== 'none')
   );
-}
-
-function isLeaving({ object }: Thing): boolean {
-  return object.metadata.deletionTimestamp !== undefined;
 }

@@ -5,6 +5,7 @@ import { fieldOf, numberAt, textAt, textsAt } from '../inventory/fields.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { isJsonObject } from '../model/json.ts';
 import { commandLine } from '../model/quote.ts';
+import { edit } from './mends.ts';
 
 /** One that fails may be an accident. */
 const IN_A_ROW = 3;
@@ -14,7 +15,7 @@ const DAY = 86_400_000;
 export function whyNone(
   schedule: Thing,
   view: ClusterView,
-): { readonly text: string; readonly fix: string } | undefined {
+): { readonly text: string; readonly fix: readonly string[] } | undefined {
   const { name, namespace = '', annotations = {} } = schedule.object.metadata;
   // what drctl has paused, it starts again: drctl status
   if (annotations[HOLD_NOTES.field] !== undefined) return undefined;
@@ -22,7 +23,7 @@ export function whyNone(
     const others = view.ofKind('velero.io', 'Schedule').filter((other) => takesOver(other, schedule));
     if (others.some((other) => whyNone(other, view) === undefined)) return undefined;
     const patch = ['--type=merge', '-p', '{"spec":{"paused":false}}'];
-    return { text: 'it is paused', fix: commandLine(['kubectl', 'patch', '-n', namespace, 'schedules.velero.io', name, ...patch]) }; // prettier-ignore
+    return { text: 'it is paused', fix: edit(schedule, 'patch', patch, 'paused: false') };
   }
   const velero = view
     .ofKind('apps', 'Deployment')
@@ -30,18 +31,20 @@ export function whyNone(
   if (velero && numberAt(velero.object, 'spec', 'replicas') === 0)
     return {
       text: 'Velero has no pod',
-      fix: commandLine(['kubectl', 'scale', '-n', namespace, 'deployment/velero', '--replicas=1']),
+      fix: edit(velero, 'scale', ['--replicas=1'], 'replicas: 1'),
     };
   if (phaseOf(schedule.object) === 'FailedValidation')
     return {
       text: 'Velero calls it not valid',
-      fix: withVeleroNamespace(`see why: velero schedule describe ${name}`, namespace),
+      fix: [withVeleroNamespace(`see why: velero schedule describe ${name}`, namespace)],
     };
   const closed = closedLocation(schedule, view);
   if (closed !== undefined)
     return {
       text: closed,
-      fix: `see the locations: ${commandLine(['kubectl', 'get', '-n', namespace, 'backupstoragelocations.velero.io'])}`,
+      fix: [
+        `see the locations: ${commandLine(['kubectl', 'get', '-n', namespace, 'backupstoragelocations.velero.io'])}`,
+      ],
     };
   const own = view
     .ofKind('velero.io', 'Backup')
@@ -54,7 +57,7 @@ export function whyNone(
   if (hung && !isOver(hung))
     return {
       text: `its backup of ${startOf(hung).slice(0, 10)} has not ended`,
-      fix: withVeleroNamespace(`see why: velero backup describe ${hung.object.metadata.name} --details`, namespace),
+      fix: [withVeleroNamespace(`see why: velero backup describe ${hung.object.metadata.name} --details`, namespace)],
     };
   const ended = own
     .filter(({ object }) => /^Completed$|Failed/.test(phaseOf(object)))
@@ -64,7 +67,7 @@ export function whyNone(
   if (!last || ended.length < IN_A_ROW || ended.some(({ object }) => phaseOf(object) === 'Completed')) return undefined;
   return {
     text: `the last ${IN_A_ROW} ended as ${[...new Set(ended.map(({ object }) => phaseOf(object)))].join(' and ')}`,
-    fix: withVeleroNamespace(`see why: velero backup describe ${last.object.metadata.name} --details`, namespace),
+    fix: [withVeleroNamespace(`see why: velero backup describe ${last.object.metadata.name} --details`, namespace)],
   };
 }
 

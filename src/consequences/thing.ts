@@ -38,6 +38,11 @@ export function isKind({ object }: Thing, group: string, kind: string): boolean 
   return object.kind === kind && groupOf(object.apiVersion) === group;
 }
 
+/** Its deletion has begun, and waits for a finalizer. Kubernetes does not take that back. */
+export function isLeaving({ object }: Thing): boolean {
+  return object.metadata.deletionTimestamp !== undefined;
+}
+
 /** A Job, a CronJob, and the deployers and sources of Flux do nothing while they say so. */
 export function isSuspended({ object }: Thing): boolean {
   return fieldOf(object, 'spec', 'suspend') === true;

@@ -33,7 +33,8 @@ export function writtenBackOf(pv: KubeObject): WrittenBack | undefined {
   return policy === 'Retain' ? undefined : { by: by ?? 'kubectl apply', policy };
 }
 
-function deployerOf(object: KubeObject): string | undefined {
+/** Who has applied the object, by the marks that it leaves: `Application shop`. Argo CD leaves none where it tracks by label. */
+export function deployerOf(object: KubeObject): string | undefined {
   const { labels = {}, annotations = {} } = object.metadata;
   const application = applicationOf(object);
   if (application !== undefined) return `Application ${application}`;

@@ -100,7 +100,7 @@ describe('a deletion that has begun and waits', () => {
     const pod = make('v1 Pod shop/q-1', { owners: [set] });
     const found = await weaknessesIn(set, leaving(pod), ...claimed('d-q-1', 'Retain', { owners: [pod] }));
     expect(found.find(({ id }) => id === 'leaving shop')?.fix.join()).toMatch(
-      /from Git.*"whenScaled":"Retain".*ownerReferences/,
+      /first change the manifest.*"whenScaled":"Retain".*ownerReferences/,
     );
   });
 

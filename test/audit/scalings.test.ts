@@ -55,7 +55,7 @@ it('a member waits for ever where the guard refuses to delete its claim: what st
   expect(weaknesses).toMatchObject([
     { id: 'scaling shop/db', text: expect.stringContaining('waits for ever') as string },
   ]);
-  expect(weaknesses[0]?.fix[1]).toContain('kubectl annotate statefulset.apps -n shop db');
+  expect(weaknesses[0]?.fix.at(-1)).toContain('kubectl annotate statefulset.apps -n shop db');
 });
 
 it('where the disks would go, that is said instead', async () => {

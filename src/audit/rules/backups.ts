@@ -25,7 +25,7 @@ export const backups: AuditRule = {
           ]
             .map((words) => commandLine(['kubectl', 'get', ...words]))
             .join('; '),
-          fix: [why.fix],
+          fix: why.fix,
         },
       ];
     }),

@@ -1,6 +1,6 @@
 import { retainAllLine } from '../../actions/next.ts';
 import { dataOf } from '../../consequences/data.ts';
-import type { Thing } from '../../consequences/thing.ts';
+import { isLeaving, type Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';
 import { isOfOnePod } from '../../inventory/work-claims.ts';
 import { counted } from '../../model/counted.ts';
@@ -26,9 +26,7 @@ export const deletions: AuditRule = {
       ([namespace, claims]) => {
         // of what is being deleted already, `leaving` tells
         const lost = claims
-          .filter(
-            (claim) => dataOf(claim, seen.view) === 'lost' && claim.object.metadata.deletionTimestamp === undefined,
-          )
+          .filter((claim) => dataOf(claim, seen.view) === 'lost' && !isLeaving(claim))
           .filter((claim) => !keepsItsFolder(claim, seen.view));
         // the disk of one pod is not judged, so it must not look like one that survives
         const all = claims.filter((claim) => !isOfOnePod(claim.object));
@@ -38,7 +36,7 @@ export const deletions: AuditRule = {
 };
 
 function stakeOf(namespace: string, claims: readonly Thing[], lost: readonly Thing[]): string {
-  const staying = claims.filter(({ object }) => object.metadata.deletionTimestamp === undefined);
+  const staying = claims.filter((claim) => !isLeaving(claim));
   const all = Math.max(staying.length, lost.length);
   const what = isBuiltInNamespace(namespace) ? `the claims of namespace ${namespace}` : `namespace ${namespace}`;
   const beside = staying.length < claims.length ? ', apart from what is being deleted already' : '';

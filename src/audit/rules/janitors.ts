@@ -4,7 +4,7 @@ import { resourceOf } from '../../model/kube-kinds.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { takesDisksAlong } from '../accidents.ts';
 import { ownersIn } from '../claim-owners.ts';
-import { showOf, wordsOf } from '../mends.ts';
+import { edit, showOf } from '../mends.ts';
 import type { AuditRule } from '../rule.ts';
 
 /** Kinds that hold data, or take it along. */
@@ -63,23 +63,27 @@ export const janitors: AuditRule = {
         ),
       ),
       ...marked.map((one) =>
-        weaknessOf(one, `${nameOf(one)} is deleted by kube-janitor: ${expiryOf(one) ?? ''}.`, [
-          `kubectl annotate ${wordsOf(one).join(' ')} ${EXPIRES.map((key) => `${key}-`).join(' ')}`,
-          IN_GIT_TOO,
-        ]),
+        weaknessOf(
+          one,
+          `${nameOf(one)} is deleted by kube-janitor: ${expiryOf(one) ?? ''}.`,
+          edit(
+            one,
+            'annotate',
+            EXPIRES.map((key) => `${key}-`),
+            'remove that annotation',
+          ),
+        ),
       ),
       ...labelled.map((one) =>
         weaknessOf(
           one,
           `${nameOf(one)} is deleted by Kyverno, if that runs here and may: ${TTL} is ${one.object.metadata.labels?.[TTL] ?? ''}.`,
-          [`kubectl label ${wordsOf(one).join(' ')} ${TTL}-`, IN_GIT_TOO],
+          edit(one, 'label', [`${TTL}-`], 'remove that label'),
         ),
       ),
     ];
   },
 };
-
-const IN_GIT_TOO = 'if its manifest has it, remove it there too: the next deployment writes it back';
 
 function weaknessOf(one: Thing, text: string, fix: readonly string[]) {
   return {

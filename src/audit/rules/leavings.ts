@@ -2,7 +2,7 @@ import { dataOf } from '../../consequences/data.ts';
 import { CONSEQUENCE_RULES, whatIf } from '../../consequences/index.ts';
 import type { ConsequenceRule } from '../../consequences/rule.ts';
 import { deletesWhenScaled, setsWith, statefulSetClaims } from '../../consequences/rules/stateful-set-claims.ts';
-import { isKind, nameOf, type Thing } from '../../consequences/thing.ts';
+import { isLeaving, isKind, nameOf, type Thing } from '../../consequences/thing.ts';
 import { textAt } from '../../inventory/fields.ts';
 import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
@@ -10,7 +10,7 @@ import { volumeOf } from '../disks.ts';
 import { judged } from '../judged.ts';
 import { besideGuard, guardIn } from '../guarded.ts';
 import { keepingInGit, keepingOf } from '../kept-disks.ts';
-import { isDeployer, keepClaimsOf, letGo, loosen, showOf } from '../mends.ts';
+import { isDeployer, keepClaimsOf, keepDiskOf, letGo, loosen, showOf } from '../mends.ts';
 import type { AuditRule } from '../rule.ts';
 import type { Seen } from '../seen.ts';
 
@@ -104,7 +104,7 @@ function weaknessOf(namespace: string, going: readonly Going[], seen: Seen): Wea
       ...keeping.fix,
       ...(volumes.length === 0 ? [] : [KEEP_MANIFEST, ...volumes.map(dumpOf), USE_MANIFEST]),
       ...endingOf(causes, seen),
-      ...scalingSetsOf(owned, seen).flatMap((set) => [inGitFirst(set), keepClaimsOf(set)]),
+      ...scalingSetsOf(owned, seen).flatMap((set) => keepClaimsOf(set, ['whenScaled'])),
       ...(owned.length === 0 ? [] : [TAKE_OWNER_OUT, ...owned.map(loosen)]),
       ...(causes.every(isDeployer) || volumes.length > 0 ? [] : [NO_WAY_BACK]),
     ],
@@ -144,14 +144,6 @@ function scalingSetsOf(claims: readonly Thing[], { view }: Seen): Thing[] {
   return [...new Set(claims.flatMap((claim) => setsWith(claim, view)))].filter(deletesWhenScaled);
 }
 
-function inGitFirst(set: Thing): string {
-  return `if Argo CD or Flux deploys ${nameOf(set)}, first sync whenScaled: Retain from Git, or stop that deployer. Otherwise it undoes this patch:`;
-}
-
-function isLeaving({ object }: Thing): boolean {
-  return object.metadata.deletionTimestamp !== undefined;
-}
-
 /** A deployer without its finalizer goes, and leaves what it has not deleted yet. The one above comes first: it may wait for the one below. */
 function endingOf(causes: readonly Thing[], { view }: Seen): string[] {
   const reach = (cause: Thing): number => whatIf({ was: cause }, view, CONSEQUENCE_RULES).length;
@@ -174,12 +166,6 @@ function volumeWeakness(volume: Thing, seen: Seen): Weakness {
     text: `PersistentVolume ${name} is being deleted already. It goes ${claim ? `with ${nameOf(claim)}` : 'as soon as its driver lets it'}, and ${isLost ? 'its disk with it' : 'its disk stays'}.${copies ? ` ${copies.text}` : ''}${doubt}`,
     by: [],
     check: `kubectl get pv ${name} -o yaml`,
-    fix: [
-      ...(isLost ? [`kubectl patch pv ${name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`] : []),
-      ...fix,
-      KEEP_MANIFEST,
-      dumpOf(volume),
-      USE_MANIFEST,
-    ],
+    fix: [...(isLost ? [keepDiskOf(name)] : []), ...fix, KEEP_MANIFEST, dumpOf(volume), USE_MANIFEST],
   };
 }

@@ -1,4 +1,5 @@
 import { dataOf } from '../../consequences/data.ts';
+import { isLeaving } from '../../consequences/thing.ts';
 import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
 import { judged } from '../judged.ts';
@@ -17,7 +18,7 @@ export const orphans: AuditRule = {
   find: (seen) => {
     const claims = seen.view
       .ofKind('', 'PersistentVolumeClaim')
-      .filter((claim) => claim.object.metadata.deletionTimestamp === undefined)
+      .filter((claim) => !isLeaving(claim))
       .filter((claim) => isOwnerless(claim, seen.view) && dataOf(claim, seen.view) !== 'none');
     return [...Map.groupBy(claims, ({ object }) => object.metadata.namespace ?? '')].map(([namespace, all]) => {
       const lost = all.filter((claim) => dataOf(claim, seen.view) === 'lost');

@@ -5,7 +5,7 @@ import { nameOf, type Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';
 import { counted } from '../../model/counted.ts';
 import { guardIn } from '../guarded.ts';
-import { keepClaimsOf, loosen, showOf, touch } from '../mends.ts';
+import { keepClaimsOf, loosen, type RetentionField, showOf, touch } from '../mends.ts';
 import type { AuditRule } from '../rule.ts';
 
 /**
@@ -35,7 +35,7 @@ export const scalings: AuditRule = {
 };
 
 interface How {
-  readonly field: 'whenScaled' | 'whenDeleted';
+  readonly field: RetentionField;
   readonly text: string;
   /** Its controller does not look again by itself. */
   readonly isStuck?: true;
@@ -68,10 +68,9 @@ function weaknessOf(set: Thing, { field, text, isStuck }: How, view: ClusterView
     by: [],
     check: showOf(set),
     fix: [
-      ...fields.map((one) => keepClaimsOf(set, one)),
+      ...keepClaimsOf(set, fields),
       ...ownedAmong(claimsOutside(set, membersOf(set), view), set).map(loosen),
       ...(isStuck ? [`if a member is still missing then: ${touch(set)}`] : []),
-      `and the same in Git: persistentVolumeClaimRetentionPolicy.${fields.join(' and .')}: Retain`,
     ],
   };
 }
