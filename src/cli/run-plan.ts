@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import type { Plan } from '../model/plan.ts';
+import type { ClusterAccess } from '../model/target.ts';
 import { commandLine } from '../model/quote.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import { plan } from '../operations/plan.ts';
@@ -62,11 +63,16 @@ export async function planCommand(name: string, flags: PlanFlags): Promise<void>
   const { warning } = found.session;
   if (warning !== undefined) process.stderr.write(`warning: ${warning}\n`);
   if (flags.out !== undefined) await writeFile(flags.out, documentOf(found.plan), { mode: 0o600 });
-  await show(found.plan, flags, tools.kinds);
+  await show(found.plan, flags, tools.kinds, target.argocd);
   if (flags['detailed-exitcode']) process.exitCode = detailedExit(found.plan);
 }
 
-async function show(found: Plan, flags: PlanFlags, kinds: Parameters<typeof planJson>[1]): Promise<void> {
+async function show(
+  found: Plan,
+  flags: PlanFlags,
+  kinds: Parameters<typeof planJson>[1],
+  hub?: ClusterAccess,
+): Promise<void> {
   if (flags.json || flags.format === 'json') {
     await writeDocument(planJson(found, kinds), process.stdout);
     return;
@@ -76,7 +82,7 @@ async function show(found: Plan, flags: PlanFlags, kinds: Parameters<typeof plan
   const shown = printable(found);
   const width = process.stdout.columns ?? 100;
   if (flags.format === 'markdown') process.stdout.write(render.planMarkdown(shown, kinds));
-  else if (flags.format === 'commands') process.stdout.write(render.planCommands(shown, kinds));
+  else if (flags.format === 'commands') process.stdout.write(render.planCommands(shown, kinds, hub));
   else {
     const look = { width, colour: useColour(process.stdout), now: Date.now() };
     if (flags.details) process.stdout.write(render.planText(shown, kinds, look));

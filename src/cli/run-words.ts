@@ -105,7 +105,7 @@ function withoutDriver(question: Question): Question {
   const { card } = question;
   const later = 'No process works on this run: your answer takes effect with drctl resume';
   return card
-    ? { ...question, card: { ...card, mind: card.mind === undefined ? later : `${card.mind}. ${later}` } }
+    ? { ...question, card: { ...card, mind: [card.mind ?? [], later].flat().join('\n') } }
     : { ...question, text: `${question.text}\n${later}` };
 }
 

@@ -40,14 +40,16 @@ export interface Candidate {
   readonly attachments: readonly AttachmentFacts[];
 }
 
-/** Whether a person means this one: by EC2 id, by handle or name of its PersistentVolume, or by the snapshot that it was made from. */
-export function isNamed(candidate: Pick<Candidate, 'pv' | 'cloud'>, chosen: string | undefined): boolean {
-  return (
-    chosen !== undefined &&
-    [...(candidate.pv ? namesOfVolume(candidate.pv) : []), candidate.cloud?.id, candidate.cloud?.snapshotId].includes(
-      chosen,
-    )
-  );
+/**
+ * Whether a person means this one: by EC2 id, by handle or name of its PersistentVolume, or by the snapshot that it was made from. A copy that
+ * another claim has written to is no longer that snapshot.
+ */
+export function isNamed(
+  { pv, cloud, under }: Pick<Candidate, 'pv' | 'cloud' | 'under'>,
+  chosen: string | undefined,
+): boolean {
+  const names = [...(pv ? namesOfVolume(pv) : []), cloud?.id, under?.claim ? undefined : cloud?.snapshotId];
+  return chosen !== undefined && names.includes(chosen);
 }
 
 export type OwnVolume = Candidate & { readonly pv: PvFacts };

@@ -100,7 +100,7 @@ interface Found {
 
 /** Its commands name the cluster that they are for. */
 function named({ holds, unseen }: Found, access: Target['argocd']): Found {
-  const inPlace = (command: string): string => (access ? inContext(command, { context: access.context }) : command);
+  const inPlace = (command: string): string => (access ? inContext(command, access) : command);
   const places = holds.map(({ hold, ...one }) => ({
     ...one,
     hold: { ...hold, ...(hold.command !== undefined && { command: inPlace(hold.command) }) },

@@ -4,6 +4,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
+import type { CloudVolume } from '../ports/disks.ts';
 import { diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
 
@@ -42,7 +43,7 @@ export function lossIn(claims: readonly ClaimFacts[], at: Indexed): Pick<Finding
   return { ...(lost !== '' && { lost }), ...(exchanged !== '' && { exchanged }) };
 }
 
-/** A person may choose any disk. That does not make its data the claim's own. Of one that is made from a snapshot, `asOf` tells. */
+/** A person may choose any disk. That does not make its data the claim's own. Of one that is made from a snapshot since, `asOf` tells. */
 function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
   const notes = claims
     .filter(({ namespace, name }) => at.chosen.has(`${namespace}/${name}`))
@@ -55,7 +56,8 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       const isOwn = disk?.madeFor.namespace === namespace && disk.madeFor.name === name;
       if (isOwn && had.length > 0 && had.every(({ isBoundSince }) => isBoundSince) && !at.foreign.has(disk.id))
         return [];
-      if (!pv || disk?.snapshotId !== undefined || earlier.includes(diskOf(pv))) return [];
+      if (!pv || earlier.includes(diskOf(pv))) return [];
+      if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return [];
       const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
       const own =
@@ -64,6 +66,12 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       return `; claim ${name} ${disk ? 'does' : 'may'} not have ${own}: a person has chosen ${diskOf(pv)}${tagged}`;
     });
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
+}
+
+/** The claim may have been moved to this copy. Or it is left of a test of a backup, and has what that test wrote. */
+function oldCopyNote(claim: string, { id, createTime }: CloudVolume, { sources }: Indexed): string {
+  const taken = (sources.get(id)?.taken ?? createTime).slice(0, 16);
+  return `; a person has chosen ${id} for claim ${claim}, a copy from a snapshot. Unless the claim ran on that copy, what it wrote after ${taken}Z is not there`;
 }
 
 /** How old the data is on volumes that somebody has made from snapshots or backups since the disaster. */

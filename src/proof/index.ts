@@ -9,7 +9,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { podFactsOf } from '../inventory/workloads.ts';
 import { counted } from '../model/counted.ts';
 import { isDrctlError, messageOf } from '../model/errors.ts';
-import { inPlace } from '../model/in-context.ts';
+import { FINAL_COMMANDS, inPlace } from '../model/in-context.ts';
 import type { Finding } from '../model/proof.ts';
 import type { Prover, Recovered, RecoveredPlace } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -65,7 +65,9 @@ export const prove: Prover = async (recovered, world) => {
 
 /** The person who copies the command may have another cluster selected. */
 function withPlace(finding: Finding, endpoint: string, { contexts }: Recovered): Finding {
-  return finding.look === undefined ? finding : { ...finding, look: inPlace(finding.look, endpoint, contexts) };
+  const placed = (commands: string): string => inPlace(commands, endpoint, contexts);
+  const { text, look } = finding;
+  return { ...finding, text: text.replace(FINAL_COMMANDS, placed), ...(look !== undefined && { look: placed(look) }) };
 }
 
 function isEbsId(handle: string): boolean {

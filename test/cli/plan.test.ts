@@ -186,6 +186,16 @@ describe('the plan as commands', () => {
     expect(runWith('yes', ...steps).stdout).toContain('touched');
   });
 
+  it('sends the changes of Argo CD to its own cluster, and no others', () => {
+    const change = retain('app');
+    const atHub = { ...change, object: { ...change.object, endpoint: 'argocd' } } as const;
+    const steps = [stepOf('stop', { items: [itemOf('a', retain('a')), itemOf('b', atHub)] })];
+    const plan = planOf([{ id: 'p', title: 'P', needs: [], steps }], { target: { name: 't', class: 'sandbox' } });
+    const text = planCommands(plan, KINDS, { kubeconfig: '/a b/hub', context: 'hub' });
+    const { stdout } = spawnSync('bash', ['-c', `kubectl() { echo "$@"; }\n${text}`], { encoding: 'utf8' });
+    expect(stdout).toMatch(/^patch \S+ a .*\n--kubeconfig \/a b\/hub --context hub patch \S+ app .*\n$/);
+  });
+
   it('says what a change may delete, and asks, before it makes it', () => {
     const object = { endpoint: 'cluster', kind: 'PersistentVolumeClaim', namespace: 'blog', name: 'data' } as const;
     const consequences = [{ effect: 'deletes', object, data: 'unknown', may: true, through: 'a sync' }] as const;

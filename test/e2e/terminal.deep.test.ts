@@ -116,7 +116,7 @@ describe.runIf(hasScript)('on a terminal', () => {
         if (shown.includes('Read what this run has changed')) break;
         if (shown.includes('Read one known record')) {
           terminal.type('?\r');
-          await terminal.sees(/kubectl --context \S+ -n shop get pods[\s\S]*Enter to go back/);
+          await terminal.sees(/kubectl --kubeconfig[\s\S]*--context [\s\S]*get[\s\\]+pods[\s\S]*Enter to go back/);
           terminal.type('\r');
           await terminal.sees(/done or no, /);
         }

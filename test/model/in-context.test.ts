@@ -47,6 +47,18 @@ describe('each kubectl of a command names its cluster', () => {
     );
   });
 
+  it.each([
+    ['kubectl delete pvc data', 'cluster', 'kubectl --kubeconfig eu.yaml --context default delete pvc data'],
+    ['kubectl get app', 'argocd', 'kubectl --kubeconfig hub.yaml --context default get app'],
+    ['flux resume hr db', 'cluster', 'flux --kubeconfig eu.yaml --context default resume hr db'],
+    ['velero restore create -n v', 'cluster', 'velero restore create --kubeconfig eu.yaml --kubecontext default -n v'],
+  ])('and its file, since two files can have one name for their contexts: %s', (command, endpoint, placed) => {
+    const kubeconfigs = { cluster: 'eu.yaml', argocd: 'hub.yaml' };
+    const contexts = { cluster: 'default', argocd: 'default', kubeconfigs };
+    expect(inPlace(command, endpoint, contexts)).toBe(placed);
+    expect(inPlace(placed, endpoint, contexts)).toBe(placed);
+  });
+
   it('by the endpoint that it is for', () => {
     const contexts = { cluster: 'prod', argocd: 'tools' };
     expect(inPlace('kubectl get pv', 'argocd', contexts)).toBe('kubectl --context tools get pv');

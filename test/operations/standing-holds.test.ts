@@ -49,7 +49,7 @@ it('finds whatever drctl holds by the marks on it, with who, since when and what
   ];
   const start = 'drctl run end-protection --target east';
   const scale =
-    'kubectl --context east -n ns scale statefulset/db --replicas=3 # once "drctl volumes" shows each claim on the volume with its data';
+    'kubectl --kubeconfig /k --context east -n ns scale statefulset/db --replicas=3 # once "drctl volumes" shows each claim on the volume with its data';
   expect(await lookAt(stillWorld({ objects }))).toEqual({
     target: 'east',
     unseen: [],
@@ -81,7 +81,7 @@ it('finds an operator that is paused, and says what lets it go on', async () => 
       by: 'rebind',
       ...STAMP,
       own: true,
-      command: `kubectl --context east -n ns patch elasticsearches.elasticsearch.k8s.elastic.co search --type=merge -p '{"metadata":{"annotations":{"drctl/held":null,"${field}":null}}}' # once its StatefulSets run again`,
+      command: `kubectl --kubeconfig /k --context east -n ns patch elasticsearches.elasticsearch.k8s.elastic.co search --type=merge -p '{"metadata":{"annotations":{"drctl/held":null,"${field}":null}}}' # once its StatefulSets run again`,
     },
   ]);
 });
@@ -89,7 +89,9 @@ it('finds an operator that is paused, and says what lets it go on', async () => 
 it('quotes what somebody has written on an object: the command is copied', async () => {
   const objects = [held('StatefulSet', 'db', { 'drctl/rebind-replicas': '3; reboot' }, { replicas: 0 })];
   const [hold] = (await lookAt(stillWorld({ objects }))).holds;
-  expect(hold?.command).toMatch(/^kubectl --context east -n ns scale statefulset\/db '--replicas=3; reboot' #/);
+  expect(hold?.command).toMatch(
+    /^kubectl --kubeconfig \/k --context east -n ns scale statefulset\/db '--replicas=3; reboot' #/,
+  );
 });
 
 it('says what it could not look at, and shows the rest', async () => {

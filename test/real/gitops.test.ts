@@ -373,8 +373,8 @@ describe.skipIf(noArgoCd !== undefined)(`the real Argo CD${because(noArgoCd)}`, 
     await refresh('shop');
     const blind = await unfreeze();
     assertCode(blind, 4);
-    expect(blind.stdout).toContain(
-      'set that by hand: kubectl --context admin edit -n argocd applications.argoproj.io shop',
+    expect(blind.stdout).toMatch(
+      /set that by hand: kubectl --kubeconfig \S+ --context admin edit -n argocd applications.argoproj.io shop/,
     );
     await stage.client.expect('PATCH', `${API}/shop`, { spec: { source: { path: 'shop' } } }, merge);
     await refresh('shop');

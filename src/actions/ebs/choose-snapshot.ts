@@ -23,6 +23,8 @@ export interface Choice {
   readonly disk?: CloudVolume;
   /** Somebody else has made that volume since the disaster, from another snapshot. */
   readonly isCopy?: true;
+  /** That volume is a copy, on which this other claim is: a test of a backup, for example. */
+  readonly usedBy?: Pick<ExpectedClaim, 'namespace' | 'name'>;
   /** That volume has no tags of the claim, and the snapshot was taken of it, or it was made from the snapshot. */
   readonly relative?: 'source' | 'copy';
 }
@@ -144,8 +146,10 @@ function leftText(
   { id, snapshotId }: CloudVolume,
   of: string,
   rival: CloudSnapshot | undefined,
-  { isCopy, relative }: Choice,
+  { isCopy, relative, usedBy }: Choice,
 ): string {
+  if (usedBy)
+    return `volume ${id} has the tags of ${of}, but is a copy that claim ${usedBy.namespace}/${usedBy.name} has used. ${rival?.id ?? ''} is a snapshot of ${of}`;
   if (relative === 'copy')
     return `${rival?.id ?? ''} is a snapshot of ${of}. Somebody made ${id} from it before the disaster: if the claim was moved to that one, the newer data is there`;
   if (relative === 'source')

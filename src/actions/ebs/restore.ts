@@ -285,9 +285,11 @@ function doubtOf(
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
+  const { only, several: own = only ? [only] : [] } = choiceFor(claim, snapshots, situation);
+  const usedBy = disk.cloud.snapshotId === undefined ? undefined : disk.under?.claim;
+  if (usedBy) return own.length === 0 ? undefined : { claim, several: own, disk: disk.cloud, usedBy };
   if (!disk.pv && isRestored(disk.cloud, situation) && !isOwnCopy(disk.cloud, situation)) {
-    const { only, several = only ? [only] : [] } = choiceFor(claim, snapshots, situation);
-    const others = several.filter(({ id }) => id !== disk.cloud?.snapshotId);
+    const others = own.filter(({ id }) => id !== disk.cloud?.snapshotId);
     return others.length === 0 ? undefined : { claim, several: others, disk: disk.cloud, isCopy: true };
   }
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;

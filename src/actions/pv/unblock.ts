@@ -90,15 +90,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   owner: volumeLine,
   size: volumeLine,
   zone: volumeLine,
-  'no-node': ({ own }) =>
-    own?.pv.node === undefined
-      ? [`see the zones of the nodes: kubectl get nodes -L ${zoneKeyOf(own?.pv)}`]
-      : [
-          'see the nodes: kubectl get nodes',
-          `if that machine has another name now, save the volume: kubectl get pv ${own.pv.name} -o yaml > ${own.pv.name}.yaml`,
-          `then correct the name in that file, and make the volume again: kubectl replace --force -f ${own.pv.name}.yaml`,
-          'if the machine is gone, so is the disk: look for a backup',
-        ],
+  'no-node': nodeLines,
   'volume-mode': pvLine,
   'access-modes': pvLine,
   class: pvLine,
@@ -142,6 +134,20 @@ function freeLines({ claim, free }: Match): string[] {
     );
 }
 
+/** EC2 has said where its disk is. Of any other, the PersistentVolume may name a place that is called otherwise now. */
+function nodeLines({ own }: Match): string[] {
+  const isOfNode = own?.pv.node !== undefined;
+  const look = isOfNode ? 'see the nodes: kubectl get nodes' : `see the zones of the nodes: kubectl get nodes -L ${zoneKeyOf(own?.pv)}`; // prettier-ignore
+  if (!own || own.cloud) return [look];
+  const { name } = own.pv;
+  return [
+    look,
+    `if that ${isOfNode ? 'machine' : 'place'} has another name now, save the volume: kubectl get pv ${name} -o yaml > ${name}.yaml`,
+    `then correct the name in that file, and make the volume again: kubectl replace --force -f ${name}.yaml`,
+    ...(isOfNode ? ['if the machine is gone, so is the disk: look for a backup'] : []),
+  ];
+}
+
 function zoneKeyOf(pv: PvFacts | undefined): string {
   return textAt(pv?.nodeTerms?.[0], 'matchExpressions', 0, 'key') ?? ZONE_KEY;
 }
@@ -165,7 +171,7 @@ export function unblockLines(
       'only a step with ebs/restore makes a disk of it: namespace-deleted and cluster-lost have one',
     ];
   const lines = first.next ?? NEXT[first.code](match);
-  const deletes = first.code !== 'volume-gone' && lines.some((line) => MAY_DELETE.test(line));
+  const deletes = lines.some((line) => MAY_DELETE.test(line));
   // the choice may be wrong, so this line comes before any advice to delete
   const back =
     choices[`${claim.namespace}/${claim.name}`] === undefined

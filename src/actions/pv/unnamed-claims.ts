@@ -56,6 +56,10 @@ export function waitingText({ volumes, strayed = [], cloud }: Survey, databases:
     return claim && phase !== 'Bound' ? [{ name, claim }] : [];
   });
   const names = [...new Set(waiting.map(({ claim }) => claim.name))];
+  // a choice does not say how the disk was used
+  const bare = [...new Set([...tagged.values()].flatMap((claim) => claim?.name ?? []))].toSorted();
+  if (names.length === 0 && bare.length > 0)
+    return `the tags of disks name these claims: ${bare.slice(0, CHOICES).join(', ')}${bare.length > CHOICES ? ' and more' : ''}. Add a manifest of each, with its accessModes and storageClassName. Then resume with --accept-definition`;
   if (names.length === 0)
     return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
   // of two volumes for one claim, a command that is copied must not choose one

@@ -1,10 +1,11 @@
 import { consequenceLines, hasUnknown } from '../../engine/planning/foreseen.ts';
-import { inQuotes } from '../../model/quote.ts';
+import { commandLine, inQuotes } from '../../model/quote.ts';
 import { isHole, type Change } from '../../model/change.ts';
 import { shortDigest } from '../../model/digest.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
 import { changesOf, type Plan, type PlannedStep } from '../../model/plan.ts';
+import type { ClusterAccess, ClusterIdentity } from '../../model/target.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
 import { headlineOf } from './diff.ts';
 import { envelopeTexts, GATE_WORDS, momentText } from './words.ts';
@@ -12,9 +13,11 @@ import { envelopeTexts, GATE_WORDS, momentText } from './words.ts';
 /**
  * What one would type if drctl itself were broken: a bash script that first looks where it is, asks where the runbook
  * asks, and says what follows from each step. It does not pass a step that it cannot write out: later ones rest on it.
+ *
+ * @param hub The cluster of Argo CD, where the target names another one for it.
  */
-export function planCommands(plan: Plan, kinds: ReadonlyMap<string, ChangeKind>): string {
-  const typed = new Set<string>();
+export function planCommands(plan: Plan, kinds: ReadonlyMap<string, ChangeKind>, hub?: ClusterAccess): string {
+  const script: Script = { kinds, hasHub: hub !== undefined, typed: new Set() };
   const lines = [
     '#!/usr/bin/env bash',
     ...comment(
@@ -25,13 +28,21 @@ export function planCommands(plan: Plan, kinds: ReadonlyMap<string, ChangeKind>)
     'set -euo pipefail',
     ...ASK,
     ...rightCluster(plan),
+    ...(hub ? hubLines(hub, plan.target.identity?.argocd) : []),
     ...plan.phases.flatMap((phase) => [
       '',
       ...comment(`=== ${phase.title}${phase.needs.length === 0 ? '' : ` (after ${phase.needs.join(', ')})`}`),
-      ...phase.steps.flatMap((step) => stepLines(step, kinds, typed)),
+      ...phase.steps.flatMap((step) => stepLines(step, script)),
     ]),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+interface Script {
+  readonly kinds: ReadonlyMap<string, ChangeKind>;
+  readonly hasHub: boolean;
+  /** What a step before does already: the second time its command would find another world, and fail. */
+  readonly typed: Set<string>;
 }
 
 const ASK = ['', 'ask() { read -r -p "$1 [yes/no] " answer; [ "$answer" = yes ] || exit 3; }'];
@@ -40,11 +51,10 @@ const ASK = ['', 'ask() { read -r -p "$1 [yes/no] " answer; [ "$answer" = yes ] 
 function rightCluster({ target }: Plan): string[] {
   const { identity } = target;
   if (!identity) return ['', ...comment(`Who answers at ${target.name} was not read: look before you type.`)];
-  const uid = identity.cluster.kubeSystemUid;
   return [
     '',
     ...comment(`The right cluster, or nothing: ${identity.cluster.server}`),
-    `[ "$(kubectl get namespace kube-system --output jsonpath='{.metadata.uid}')" = ${inQuotes(uid)} ] || { echo 'this is another cluster' >&2; exit 7; }`,
+    uidCheck('kubectl', identity.cluster),
     ...(identity.aws
       ? [
           `export AWS_REGION=${inQuotes(identity.aws.region)}`,
@@ -54,8 +64,23 @@ function rightCluster({ target }: Plan): string[] {
   ];
 }
 
-/** `typed` gathers what a step before does already: the second time its command would find another world, and fail. */
-function stepLines(step: PlannedStep, kinds: ReadonlyMap<string, ChangeKind>, typed: Set<string>): string[] {
+function uidCheck(program: string, { kubeSystemUid }: ClusterIdentity): string {
+  return `[ "$(${program} get namespace kube-system --output jsonpath='{.metadata.uid}')" = ${inQuotes(kubeSystemUid)} ] || { echo 'this is another cluster' >&2; exit 7; }`;
+}
+
+const HUB = 'kubectl_argocd';
+
+function hubLines({ kubeconfig, context }: ClusterAccess, identity: ClusterIdentity | undefined): string[] {
+  return [
+    '',
+    ...comment('Argo CD runs on another cluster. Its commands go there.'),
+    `${HUB}() { ${commandLine(['kubectl', '--kubeconfig', kubeconfig, '--context', context])} "$@"; }`,
+    ...(identity ? [uidCheck(HUB, identity)] : []),
+  ];
+}
+
+function stepLines(step: PlannedStep, script: Script): string[] {
+  const { kinds, typed } = script;
   const head = comment(`--- ${step.id}: ${step.title} (${step.uses})`);
   if (step.effect === 'satisfied') return ['', ...head, ...comment(`nothing to do: ${step.because}`)];
   if (step.effect === 'blocked')
@@ -83,7 +108,7 @@ function stepLines(step: PlannedStep, kinds: ReadonlyMap<string, ChangeKind>, ty
         const what = JSON.stringify([objectKeyOf(change.object), change.after, change.body]);
         if (typed.has(what)) return comment(`done above: ${headlineOf(change, kinds)}`);
         typed.add(what);
-        return changeLines(change, kinds);
+        return changeLines(change, script);
       }),
     ]),
   ];
@@ -106,12 +131,13 @@ function askByHand({ title, id }: PlannedStep): string {
   return `ask ${inQuotes(`${title} (${id}) has NO commands here. Say no, and print the plan again now: it may have them then. Or is it done by hand?`)}`;
 }
 
-function changeLines(change: Change, kinds: ReadonlyMap<string, ChangeKind>): string[] {
+function changeLines(change: Change, { kinds, hasHub }: Script): string[] {
   const kind = kinds.get(change.kind);
   const risk = change.risk === 'safe' ? '' : ` [${change.risk.toUpperCase()}]`;
   const head = comment(`${headlineOf(change, kinds)}${risk}`);
   if (!kind) return [...head, ...comment(`no command is known for ${change.kind}`)];
-  const command = kind.command(change);
+  const isAtHub = hasHub && change.object.endpoint === 'argocd';
+  const command = isAtHub ? kind.command(change).replaceAll(/^kubectl /gm, `${HUB} `) : kind.command(change);
   if (!holds(change.body)) return command.startsWith('#') ? command.split('\n') : [...head, ...command.split('\n')];
   // A value in it will be made by a command above: to be filled in by hand, so it must not run as it stands.
   return [...head, ...comment('fill in what is only known after an earlier command, then run:'), ...comment(command)];

@@ -2,7 +2,7 @@ import type { Action, Override, Planned, Situation } from '../../model/action.ts
 import { isDrctlError, messageOf, DrctlError } from '../../model/errors.ts';
 import type { Json } from '../../model/json.ts';
 import type { PlannedStep } from '../../model/plan.ts';
-import { type Contexts, inPlace } from '../../model/in-context.ts';
+import { type Contexts, FINAL_COMMANDS, inPlace } from '../../model/in-context.ts';
 import { quoted } from '../../model/quote.ts';
 import type { Gate, Step } from '../../model/runbook.ts';
 import type { Foresight } from '../../ports/foresight.ts';
@@ -160,8 +160,7 @@ function waiting(waitsFor: readonly string[]): { effect: 'unknown'; waitsFor: re
 export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
   const { step, id } = look.instance;
   const { found } = look;
-  const placed = (text: string): string =>
-    text.replace(/: (?:kubectl|aws) .*$/, (command) => asTyped(command, step, id, out));
+  const placed = (text: string): string => text.replace(FINAL_COMMANDS, (command) => asTyped(command, step, id, out));
   const base = {
     id,
     phase: step.phase,

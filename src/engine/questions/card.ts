@@ -67,7 +67,7 @@ function detailOf({ because, key, changes }: Item): string {
 /** The hints of a to-do. Each kubectl in them names the cluster of the run. */
 function helpOf(step: PlannedStep, { cluster }: Target): string[] {
   const lines = changesOf(step).flatMap(({ because }) => because?.split('\n') ?? []);
-  return lines.filter((line) => line !== '').map((line) => inContext(line, { context: cluster.context }));
+  return lines.filter((line) => line !== '').map((line) => inContext(line, cluster));
 }
 
 /** What a yes does, the worst first: what controllers do because of it, then what drctl does. */

@@ -152,6 +152,7 @@ export function contextsOf({ cluster, argocd, aws }: Target): Contexts {
   return {
     cluster: cluster.context,
     ...(argocd && { argocd: argocd.context }),
+    kubeconfigs: { cluster: cluster.kubeconfig, ...(argocd && { argocd: argocd.kubeconfig }) },
     ...(aws && {
       aws: { region, ...(profile !== undefined && { profile }), ...(endpoint !== undefined && { endpoint }) },
     }),
