@@ -58,6 +58,7 @@ export async function rbac(flags: RbacFlags): Promise<void> {
     process.stderr.write(
       `warning: no rule for ${kind}: nothing here says what its resource is called; name a cluster that serves it with --target, or put its CustomResourceDefinition beside the manifests\n`,
     );
+  warnOfHub(flags, tools);
   const name = loadRunbook(flags.runbook, tools).runbook.name;
   const anew = [...found.remade].filter((one) => !needs.remade.has(one));
   const namespaces = anew.map((one) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: one } }));
@@ -69,6 +70,16 @@ export async function rbac(flags: RbacFlags): Promise<void> {
     process.stdout.write(
       `${remadeNote(needs)}${document.roles.map((role) => yamlOf(role)).join('---\n')}# IAM policy:\n${indent(JSON.stringify(document.policy, null, 2))}\n`,
     );
+}
+
+/** The roles are one document, and `--missing` asks one cluster. */
+function warnOfHub({ target, missing }: RbacFlags, tools: Toolbox): void {
+  const hub = target === undefined ? undefined : targetOf(target, tools).argocd;
+  if (!hub) return;
+  const unasked = missing === true ? ' That cluster was not asked; drctl plan says what is missing there.' : '';
+  process.stderr.write(
+    `warning: Argo CD runs on another cluster, context ${hub.context}. The rules for argoproj.io and for the namespace of Argo CD belong there.${unasked}\n`,
+  );
 }
 
 async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {

@@ -89,6 +89,14 @@ describe('the last look at what no step has named', () => {
     ).toEqual([expect.stringContaining('does not have the data of vol-1')]);
   });
 
+  it('tells what may be lost on a chosen copy from before the disaster, unless the claim is known to have run on it', async () => {
+    const world = { ...WELL, volumes: [disk('vol-0', { snapshotId: 'snap-1' })] };
+    const lostWith = async (before: NonNullable<Recovered['before']>) =>
+      (await lookWith({ chosen: ['shop/data-db-0'], before }, world)).flatMap(({ exchanged }) => exchanged ?? []);
+    expect(await lostWith([])).toEqual([expect.stringContaining('Unless the claim ran on that copy')]);
+    expect(await lostWith([{ name: 'pv-0', handle: 'vol-0', namespace: 'shop', claim: 'data-db-0' }])).toEqual([]);
+  });
+
   it('does not take a waiting volume for the scratch space of a pod whose name begins alike', async () => {
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'shop-worker-1', uid: 'p' }];
     const scratch = marked(claimObject({ name: 'shop-worker-1-data', volumeName: 'pv-w' }), { ownerReferences });

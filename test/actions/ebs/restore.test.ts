@@ -155,6 +155,19 @@ describe('ebs/restore', () => {
     ]);
   });
 
+  it.each(['2026-11-20T05:00:00Z', '2026-11-20T12:00:00Z'])(
+    'does not take a copy of %s that another claim uses for its snapshot',
+    async (createTime) => {
+      const tested = {
+        objects: [nodeObject(), pvObject({ claim: 'shop-test/data-kafka-0', handle: 'vol-test', phase: 'Bound' })],
+        volumes: [ec2VolumeFor('vol-test', 'data-kafka-0', { snapshotId: 'snap-new', createTime })],
+      };
+      expect(blockedBecause(await planWith(tested))).toContain('a copy that claim shop-test/data-kafka-0 has used');
+      const chosen = { ...IMPACT, choices: { 'shop/data-kafka-0': 'snap-new' } };
+      expect(changesIn(await planWith(tested, chosen))).toMatchObject([{ body: { snapshotId: 'snap-new' } }]);
+    },
+  );
+
   it('replaces an empty volume that was made since the disaster', async () => {
     const empty = ec2VolumeFor('vol-empty', 'data-kafka-0', { createTime: '2026-11-20T11:30:00Z' });
     expect(changesIn(await planWith({ volumes: [empty] }))).toHaveLength(1);

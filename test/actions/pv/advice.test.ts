@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { mindOf } from '../../../src/actions/minds.ts';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { claimObject, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import type { Still } from '../../inventory/still-world.ts';
+import { planIn } from '../planning.ts';
+
+async function adviceIn(still: Still, claims = ['data-kafka-0']): Promise<string> {
+  const planned = await planIn(pvRebind, { namespace: 'shop', claims }, still);
+  return 'next' in planned ? planned.next.join('\n') : '';
+}
+
+it('keeps the disks of the other members before it says to stop the set of a claim whose disk is gone', async () => {
+  const bound = { phase: 'Bound', policy: 'Delete' };
+  const objects = [
+    nodeObject(),
+    pvObject(bound),
+    claimObject({ volumeName: 'pv-0', uid: 'old-uid' }),
+    pvObject({ ...bound, name: 'pv-1', claim: 'shop/data-kafka-1', handle: 'vol-1' }),
+  ];
+  const advice = await adviceIn({ objects, volumes: [ec2VolumeFor('vol-1', 'data-kafka-1')] });
+  expect(advice).toMatch(/first keep all disks of shop.*pv-1[\s\S]*stop what uses the claim/);
+});
+
+it('says how to correct the place that a volume of another driver asks for', async () => {
+  const local = pvObject({ driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' });
+  expect(await adviceIn({ objects: [nodeObject(), local] })).toContain('kubectl replace --force -f pv-0.yaml');
+});
+
+it('writes no sentence behind a command', () => {
+  expect(mindOf('Ask: kubectl get pv', 'Another thing').mind).toBe('Ask: kubectl get pv\nAnother thing');
+  expect(mindOf('One thing', undefined, 'Ask: kubectl get pv').mind).toBe('One thing. Ask: kubectl get pv');
+});
