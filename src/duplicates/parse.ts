@@ -58,7 +58,12 @@ function isJson(text: string): boolean {
   }
 }
 
-const MAX_REPAIRS = 50;
+/** Each repair reads the text again, so a long one gets fewer. */
+function repairsFor({ text }: Chunk): number {
+  return Math.min(1000, Math.max(50, Math.floor(100_000_000 / text.length)));
+}
+
+const TOO_MANY = 'a quote is never closed, or too many quoted values go on in a line that is not indented: indent those lines'; // prettier-ignore
 const NEVER_CLOSED = /^(?:unexpected end|deficient indentation)/;
 
 /** What Go's YAML, and so kubectl and kustomize, reads and this parser does not is written anew, line by line, and read again. */
@@ -66,7 +71,10 @@ function parseRepaired(chunk: Chunk, repairs = 0, first?: unknown): ParsedDocume
   try {
     return parseChunk(chunk);
   } catch (error) {
-    const text = error instanceof YAMLException && repairs < MAX_REPAIRS ? repairedAt(chunk.text, error) : undefined;
+    const isSpent = repairs >= repairsFor(chunk);
+    if (isSpent && first instanceof YAMLException && NEVER_CLOSED.test(first.reason))
+      throw new YAMLException(TOO_MANY, first.mark);
+    const text = error instanceof YAMLException && !isSpent ? repairedAt(chunk.text, error) : undefined;
     // a quote that is never closed is reported near its start, and not at the end of the file
     if (text === undefined) throw NEVER_CLOSED.test(messageOf(error)) ? (first ?? error) : error;
     return parseRepaired({ ...chunk, text }, repairs + 1, first ?? error);

@@ -8,21 +8,31 @@ export interface Built {
   readonly components: readonly string[];
 }
 
-type Folders = ReadonlyMap<string, Pick<Kustomization, 'file' | 'resources' | 'components'>>;
+type Folders = ReadonlyMap<string, Pick<Kustomization, 'file' | 'resources' | 'components' | 'naming'>>;
+
+/** A file with a list, and the folder that it builds. */
+interface List {
+  readonly file: string;
+  readonly folder: string;
+}
 
 /**
  * Which lists bring one file to its owner more than once, as a sentence: one of them is to be mended, and neither may be near the file.
  * Undefined where only one does.
  */
-export function takenUpTwice({ file }: Manifest, built: readonly Built[], folders: Folders): string | undefined {
-  const lists = new Map<string, { readonly file: string; readonly folder: string }[]>();
+export function takenUpTwice(
+  { file, namespace }: Manifest,
+  built: readonly Built[],
+  folders: Folders,
+): string | undefined {
+  const lists = new Map<string, List[]>();
   const reached = new Set<string>();
-  const enter = (path: string, by: { readonly file: string; readonly folder: string }): void => {
+  const enter = (path: string, by: List): void => {
     lists.set(path, [...(lists.get(path) ?? []), by]);
     reached.add(path);
   };
   for (const { by, folder, components } of built) {
-    reached.add(folder);
+    for (const top of topsOf(folder, folders)) reached.add(top);
     for (const path of components) enter(path, { file: by, folder });
   }
   // a Set gives what is added while it is read
@@ -33,14 +43,25 @@ export function takenUpTwice({ file }: Manifest, built: readonly Built[], folder
   const passed = new Set<string>();
   for (let at: string | undefined = file; at !== undefined && !passed.has(at);) {
     passed.add(at);
-    const [first, ...others]: { file: string; folder: string }[] = lists.get(at) ?? [];
-    if (others.length > 0 && first) {
-      const names = new Set([first, ...others].map((one) => one.file));
+    const all: readonly List[] = lists.get(at) ?? [];
+    if (all.length > 1) {
+      // one that puts the object into another namespace has no part in it
+      const same = all.filter(({ folder }) => ['', namespace].includes(folders.get(folder)?.naming.namespace ?? ''));
+      const names = new Set((same.length > 1 ? same : all).map((one) => one.file));
       return names.size === 1
-        ? `${at} stands more than once in ${first.file}`
+        ? `${at} stands more than once in ${[...names].join()}`
         : `${at} is taken up by ${[...names].join(' and by ')}`;
     }
-    at = first?.folder;
+    at = all[0]?.folder;
   }
   return undefined;
+}
+
+/** For a folder without a kustomization Flux writes one, with the outermost of those below it. */
+function topsOf(folder: string, folders: Folders): string[] {
+  if (folders.has(folder)) return [folder];
+  const isIn = (inner: string, outer: string): boolean =>
+    inner !== outer && (outer === '.' || inner.startsWith(`${outer}/`));
+  const below = [...folders.keys()].filter((one) => isIn(one, folder));
+  return below.filter((one) => !below.some((other) => isIn(one, other)));
 }

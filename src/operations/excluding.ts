@@ -1,4 +1,5 @@
 import { isAbsolute, normalize } from 'node:path/posix';
+import { counted } from '../model/counted.ts';
 import { matchesGlob } from '../model/glob.ts';
 import type { ManifestFiles, NotRead } from '../ports/manifest-files.ts';
 
@@ -20,12 +21,16 @@ export function excluding(from: ManifestFiles, patterns: readonly string[]): Exc
     if (pattern !== undefined) left.get(pattern)?.add(file);
     return pattern === undefined;
   };
+  const read = new Set<string>();
   return {
     files: {
       find: (path) => from.find(path),
       hasFolder: (path) => from.hasFolder(path),
       repository: (path) => from.repository(path),
-      read: (file) => from.read(file),
+      read: (file) => {
+        read.add(file.shown);
+        return from.read(file);
+      },
       list: async (paths) => {
         const listing = await from.list(paths);
         return {
@@ -37,16 +42,15 @@ export function excluding(from: ManifestFiles, patterns: readonly string[]): Exc
         };
       },
     },
-    notSeen: () =>
-      [...left].map(([pattern, { size }]) => ({
-        file: pattern,
-        line: 1,
-        reason:
-          size === 0
-            ? 'no file fits this --exclude'
-            : `left out by --exclude: ${size} ${size === 1 ? 'file' : 'files'}`,
-      })),
+    notSeen: () => [...left].map(([pattern, files]) => ({ file: pattern, line: 1, reason: reasonOf(files, read) })),
   };
+}
+
+function reasonOf(fitting: ReadonlySet<string>, read: ReadonlySet<string>): string {
+  if (fitting.size === 0) return 'no file fits this --exclude';
+  const named = [...fitting].filter((file) => read.has(file)).length;
+  const out = `left out by --exclude: ${counted(fitting.size - named, 'file')}`;
+  return named === 0 ? out : `${out}. drctl still reads ${counted(named, 'file')} that a kustomization names`;
 }
 
 function fits(file: string, written: string): boolean {

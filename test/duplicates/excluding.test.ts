@@ -27,5 +27,7 @@ describe('--exclude', () => {
   it('does not hide what a kustomization names', async () => {
     const named = { 'a/kustomization.yaml': 'resources: [web.yaml, ../docs/examples/web.yaml]\n' };
     expect(await findingsOf({ ...files, ...named }, { exclude: ['docs'] })).toHaveLength(1);
+    const { notSeen } = await reportOf({ ...files, ...named }, { exclude: ['docs'] });
+    expect(notSeen).toMatchObject([{ reason: expect.stringMatching(/: 1 file\. drctl still reads 1 file/) as string }]);
   });
 });

@@ -138,6 +138,21 @@ describe('one file that comes to its owner twice: the lists that bring it are na
       'base is taken up by a/b/kustomization.yaml and by a/c/kustomization.yaml',
     ],
     [
+      'a component of folders that Flux finds by itself, but for one that goes to another namespace',
+      {
+        'k/ks.yaml': flux('a', 'a'),
+        ...Object.fromEntries(
+          Object.entries({ b: 'shop', c: 'web', d: 'shop' }).map(([folder, to]) => [
+            `a/${folder}/kustomization.yaml`,
+            `namespace: ${to}\ncomponents: [../../part]\n`,
+          ]),
+        ),
+        'part/kustomization.yaml': 'kind: Component\nresources: [cm.yaml]\n',
+        'part/cm.yaml': manifest('v1', 'ConfigMap', 'alerts'),
+      },
+      'part is taken up by a/b/kustomization.yaml and by a/d/kustomization.yaml',
+    ],
+    [
       'a list that has it twice, where nobody deploys it',
       { 'a/kustomization.yaml': 'resources: [ns.yaml, ns.yaml]\n', 'a/ns.yaml': namespace },
       'a/ns.yaml stands more than once in a/kustomization.yaml',

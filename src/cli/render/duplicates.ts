@@ -187,7 +187,7 @@ function notReadLines(unreadable: DuplicatesReport['unreadable'], width: number)
     ...(unreadable.some(
       ({ passes, file, reason }) => !passes && ![NOTHING, KEY_TWICE].includes(reason) && /\.(?:ya?ml|json)$/.test(file),
     )
-      ? ['  → leave out what is no manifest: --exclude PATTERN']
+      ? ['  → mend the file. If nobody deploys it: --exclude PATTERN']
       : []),
     '',
   ];
