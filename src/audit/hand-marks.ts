@@ -1,10 +1,11 @@
 import pLimit from 'p-limit';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { managedBy } from '../consequences/rules/argocd-resources.ts';
-import { isFailing, KUSTOMIZE, tellsFlux } from '../consequences/rules/flux-resources.ts';
+import { KUSTOMIZE, tellsFlux } from '../consequences/rules/flux-resources.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import type { KubeReader } from '../ports/read-world.ts';
+import { isBroken } from './broken-deployers.ts';
 
 const AT_ONCE = 16;
 
@@ -18,7 +19,7 @@ function marksIn(view: ClusterView): Mark[] {
   const working = new Set(
     view
       .ofKind(KUSTOMIZE, 'Kustomization')
-      .filter((one) => !isFailing(one))
+      .filter((one) => !isBroken(one))
       .map(({ object: { metadata } }) => `${metadata.namespace}/${metadata.name}`),
   );
   const differing = new Set(

@@ -1,7 +1,8 @@
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import { inventoryOf } from '../consequences/rules/flux-elsewhere.ts';
-import { isFailing, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
+import { KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
 import { keyOf, type Thing } from '../consequences/thing.ts';
+import { isBroken } from './broken-deployers.ts';
 
 /**
  * Objects that a Kustomization has let go, without the labels that it left on them. Flux deletes only what its inventory lists (Flux,
@@ -11,7 +12,7 @@ export function withoutOldLabels(view: ClusterView): Thing[] {
   const inventories = new Map(
     view
       .ofKind(KUSTOMIZE, 'Kustomization')
-      .filter((one) => !isFailing(one))
+      .filter((one) => !isBroken(one))
       .map((one) => [
         `${one.object.metadata.namespace}/${one.object.metadata.name}`,
         new Set(inventoryOf(one).map(keyOf)),

@@ -3,10 +3,11 @@ import { pruningOf } from '../consequences/rules/argocd-applications.ts';
 import { isCompared } from '../consequences/rules/argocd-comparison.ts';
 import { isKept, managedBy } from '../consequences/rules/argocd-resources.ts';
 import { notKept } from '../consequences/rules/flux.ts';
-import { fluxDeployersIn, isFailing, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
+import { fluxDeployersIn, KUSTOMIZE } from '../consequences/rules/flux-resources.ts';
 import { isHook, isKind, isSuspended, nameOf, type Thing } from '../consequences/thing.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { commandLine } from '../model/quote.ts';
+import { isBroken } from './broken-deployers.ts';
 import { replacedBy } from './forced.ts';
 import { showOf } from './mends.ts';
 
@@ -27,7 +28,7 @@ export interface Wanted {
  */
 export function unjudgedIn(view: ClusterView): Wanted[] {
   const flux = fluxDeployersIn(view)
-    .filter((one) => isFailing(one) || isSuspended(one))
+    .filter((one) => isBroken(one) || isSuspended(one))
     .filter(({ object }) => fieldOf(object, 'spec', 'kubeConfig') === undefined)
     .flatMap((deployer) => deletableBy(deployer, view).map((thing) => stuck(deployer, thing, stateOf(deployer))));
   const argo = view.ofKind('argoproj.io', 'Application').flatMap((application) =>

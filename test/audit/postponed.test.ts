@@ -115,6 +115,24 @@ describe('what goes on the day on which the guard is removed', () => {
     );
   });
 
+  it.each([
+    ['applies its revision again', 'Unknown', {}, 0],
+    ['fails on that revision', 'False', {}, 1],
+    ['tries a new revision', 'Unknown', { lastAttemptedRevision: 'b' }, 1],
+    ['tries a new spec', 'Unknown', { observedGeneration: 1 }, 1],
+  ])('a Kustomization that %s', async (_what, ready, more, count) => {
+    const labels = {
+      ...GUARD,
+      'kustomize.toolkit.fluxcd.io/name': 'shop',
+      'kustomize.toolkit.fluxcd.io/namespace': 'flux',
+    };
+    const conditions = [{ type: 'Ready', status: ready }];
+    const status = { conditions, lastAppliedRevision: 'a', lastAttemptedRevision: 'a', observedGeneration: 2, ...more };
+    const made = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux/shop', { spec: { prune: true }, status });
+    const deployer = { ...made, metadata: { ...made.metadata, generation: 2 } };
+    expect(await postponedIn(deployer, ...claimed('data', 'Delete', { labels }))).toHaveLength(count);
+  });
+
   it('a sync of an older revision still tries, although the Application is Synced', async () => {
     const retrying = { ...application('shop', DATA), operation: { sync: { revision: '682c0a6', prune: true } } };
     expect(await postponedIn(retrying, ...claimed('data', 'Delete', { labels: GUARD }))).toMatchObject([
