@@ -19,7 +19,7 @@ export function appliedAgain(objects: readonly Applied[]): string | undefined {
   const [first] = found;
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
-  return `${first.name}${more} came from "kubectl apply": if a pipeline does that again, what drctl has stopped there goes on. Stop that pipeline until the recovery is over`;
+  return `${first.name}${more} came from "kubectl apply": if a pipeline does that again, what is stopped there can go on. Stop that pipeline until the recovery is over`;
 }
 
 /** `ArgoCD argocd`: the resource of the operator that writes this object. */

@@ -1,6 +1,5 @@
 import { appliedAgain, operatedAgain } from './applied-again.ts';
 import { patchObject } from '../changes/index.ts';
-import { commandLine } from '../model/quote.ts';
 import type { Situation } from '../model/action.ts';
 import type { Change, Item } from '../model/change.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
@@ -91,29 +90,29 @@ export function leftHeld(held: readonly Held[], situation: Situation): string {
   return leftStopped(held.map((one) => holdersOfHeld(one, situation)));
 }
 
-/** Released, and off all the same: somebody else has switched it off, or has taken drctl's note away. */
+/**
+ * Released, and off all the same: somebody else has switched it off, or has taken drctl's note away. There is no command here: nobody has
+ * looked what would be deleted once it is on.
+ */
 export function stillOff(held: readonly Held[], situation: Situation): { readonly mind?: string } {
   const off = held.filter((one) => OFF.has(one.now) && holdersOfHeld(one, situation) === undefined);
   const [first] = off;
   if (!first) return {};
-  const { kind, name, namespace, field, now } = first;
+  const { kind, name, field, now } = first;
   const more = off.length === 1 ? '' : ` (and ${off.length - 1} more)`;
-  const on = JSON.stringify({ spec: { [field]: field === 'accessMode' ? 'ReadWrite' : false } });
-  const command = commandLine([
-    'kubectl',
-    'patch',
-    '-n',
-    namespace,
-    kind.toLowerCase(),
-    name,
-    '--type=merge',
-    '-p',
-    on,
-  ]);
   return {
-    mind: `${kind} ${name}${more} is still off (${field}: ${JSON.stringify(now)}). drctl did not do that, or its note is gone. To switch it on: ${command}`,
+    mind: `${kind} ${name}${more} is still off (${field}: ${JSON.stringify(now)}). drctl did not do that, or its note is gone. ${ONCE_ON[field]}`,
   };
 }
+
+/** The plan of a step says what would be deleted. */
+export const ASK_FIRST = 'Ask who switched it off. To see what would go, plan the change as a step with kube/patch';
+
+const ONCE_ON: Readonly<Record<Held['field'], string>> = {
+  paused: 'It makes no backups until somebody sets paused: false',
+  accessMode: `With ReadWrite, Velero deletes each expired backup in it, also those of other clusters. ${ASK_FIRST}`,
+  suspend: `Once it is resumed, Flux can delete what has left Git, also claims. ${ASK_FIRST}`,
+};
 
 const OFF: ReadonlySet<Json> = new Set<Json>([true, 'ReadOnly']);
 

@@ -1,4 +1,5 @@
 import { commandLine } from './quote.ts';
+import type { Target } from './target.ts';
 
 /** How a command finds its cluster. */
 export interface ClusterPlace {
@@ -26,9 +27,21 @@ export interface Contexts {
   readonly aws?: AwsPlace;
 }
 
+export function contextsOf({ cluster, argocd, aws }: Target): Contexts {
+  const { region = '', profile, endpoint } = aws ?? {};
+  return {
+    cluster: cluster.context,
+    ...(argocd && { argocd: argocd.context }),
+    kubeconfigs: { cluster: cluster.kubeconfig, ...(argocd && { argocd: argocd.kubeconfig }) },
+    ...(aws && {
+      aws: { region, ...(profile !== undefined && { profile }), ...(endpoint !== undefined && { endpoint }) },
+    }),
+  };
+}
+
 /** What stands in quotes is text for another program, and no command. A quote within a word is an apostrophe. */
 const QUOTED_OR_COMMAND =
-  /\\.|(?<!\w)'[^']*'|(?<![\w.@-])kubectl(?=\s)(?! --(?:context|kubeconfig)\b)|(?<![\w.@-])aws(?= ec2 )|(?<![\w.@-])flux(?= (?:resume|reconcile) )/g;
+  /\\.|(?<!\w)'[^']*'|(?<![\w.@-])kubectl(?=\s)(?! --(?:context|kubeconfig)\b)|(?<![\w.@-])aws(?= ec2 )|(?<![\w.@-])flux(?= (?:suspend|resume|reconcile) )/g;
 
 /** Up to where the flags are put: behind the name that is looked at, or else behind the verb. */
 const VELERO =

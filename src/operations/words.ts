@@ -159,7 +159,7 @@ function validateUnended(run: string, { outcome }: RunState): void {
 async function letGo(run: string, { opened }: RunState, journal: Journal, tools: Toolbox): Promise<string | undefined> {
   if (!opened) return undefined;
   const failed = await clearedLease(run, opened.target.name, journal, tools).catch(messageOf);
-  return failed === undefined ? undefined : notCleared(failed);
+  return failed === undefined ? undefined : notCleared(failed, opened.target.contexts);
 }
 
 async function clearedLease(

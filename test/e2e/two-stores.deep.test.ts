@@ -120,7 +120,7 @@ test('an aborted run lets go even where its cluster does not answer: it says wha
   await place.fault({ verb: 'patch', resource: 'leases' }, { status: { code: 403, reason: 'Forbidden' } });
   const aborted = await place.run(['abort', run, '--because', 'enough', '--json']);
   assertCode(aborted, 0);
-  expect(aborted.stderr).toContain('kubectl -n kube-system delete lease drctl');
+  expect(aborted.stderr).toMatch(/kubectl --kubeconfig[\s\S]+--context[\s\S]+delete[\s\\]+lease/);
   await place.control.call('faults.clear');
   assertCode(await them(RUN_THERE()), 6);
   // Here it is known to have ended.

@@ -275,7 +275,7 @@ describe('a Lease that was left', () => {
     };
     expect(await bench.run()).toMatchObject({ outcome: 'succeeded', exit: 'done' });
     expect(bench.host.codes('warning').map(({ data }) => data['because'])).toEqual([
-      expect.stringContaining('kubectl -n kube-system delete lease drctl'),
+      expect.stringMatching(/kubectl --kubeconfig \S+ --context \S+ -n kube-system delete lease drctl/),
     ]);
   });
 

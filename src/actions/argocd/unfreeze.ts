@@ -9,6 +9,7 @@ import { onEitherCluster } from '../scopes.ts';
 import { leftStopped, letGo, stoppedFor } from '../holding.ts';
 import { applicationRef, controllerRef, giveAutomationBack, isFresh, lookAgain, startSets } from './changes.ts';
 import type { ControllerFacts } from './controllers.ts';
+import { ASK_FIRST } from '../held-field.ts';
 import { mindOf } from '../minds.ts';
 import { FROZEN, noteOf } from './note.ts';
 import { withoutStillNeeded } from './still-needed.ts';
@@ -203,7 +204,7 @@ function byHandOnly(applications: readonly ApplicationFacts[]): { readonly mind?
   if (first === undefined) return {};
   const more = names.length === 1 ? '' : ` and ${names.length - 1} more`;
   return {
-    mind: `Argo CD does not sync Application ${first}${more} by itself, and drctl has no note that it did before. If it did: argocd app set ${first} --sync-policy automated`,
+    mind: `Argo CD does not sync Application ${first}${more} by itself, and drctl has no note that it did before. Once it does, it can prune what has left Git, also claims. ${ASK_FIRST}`,
   };
 }
 

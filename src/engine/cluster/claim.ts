@@ -1,4 +1,6 @@
 import { DrctlError, isDrctlError } from '../../model/errors.ts';
+import { contextsOf } from '../../model/in-context.ts';
+import type { Target } from '../../model/target.ts';
 import { drctlCommand } from '../../model/quote.ts';
 import { foldRun } from '../../journal/fold.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
@@ -10,6 +12,7 @@ export interface ClaimRequest {
   readonly run: string;
   readonly driver: Driver;
   readonly world: ReadWorld;
+  readonly target: Target;
   /** kube-system's. */
   readonly uid: string;
   /** `--alongside`. */
@@ -39,10 +42,11 @@ export async function claimCluster(request: ClaimRequest): Promise<void> {
   }
 }
 
-async function refuseHeldElsewhere({ world, store, run, beside }: ClaimRequest): Promise<void> {
+async function refuseHeldElsewhere({ world, store, run, beside, target }: ClaimRequest): Promise<void> {
   const seen = await readLease(world);
   if (!seen || 'unavailable' in seen || seen.holder === undefined) return;
-  if (seen.holder !== run && seen.holder !== beside && !(await isOver(seen.holder, store))) throw leaseBusy(seen);
+  if (seen.holder !== run && seen.holder !== beside && !(await isOver(seen.holder, store)))
+    throw leaseBusy(seen, contextsOf(target));
 }
 
 function keyBusy(run: string, undoing: string | undefined): DrctlError {

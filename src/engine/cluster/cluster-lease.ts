@@ -1,4 +1,5 @@
 import { isDrctlError, messageOf } from '../../model/errors.ts';
+import type { Contexts } from '../../model/in-context.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { RunState } from '../../journal/fold.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -12,6 +13,7 @@ import {
   drivenByOf,
   isOver,
   leaseBusy,
+  leaseRemoval,
   readLease,
   renewingWrite,
   seenOf,
@@ -27,6 +29,7 @@ export interface LeaseParts {
   readonly driver: Driver;
   readonly store: Pick<RunStore, 'read' | 'where'>;
   readonly world: ReadWorld;
+  readonly contexts: Contexts;
   readonly door: Door;
   readonly clock: Clock;
   readonly host: Pick<Host, 'tell'>;
@@ -92,7 +95,8 @@ export class ClusterLease {
   async #validateMine(): Promise<void> {
     const seen = await readLease(this.#parts.world);
     if (!seen || 'unavailable' in seen || seen.holder === undefined) return;
-    if (seen.holder !== this.#parts.run || seen.drivenBy !== this.#holder().drivenBy) throw leaseBusy(seen);
+    if (seen.holder !== this.#parts.run || seen.drivenBy !== this.#holder().drivenBy)
+      throw leaseBusy(seen, this.#parts.contexts);
   }
 
   /** The run has ended: clears the holder. Never throws: a run that ended has ended. */
@@ -101,7 +105,7 @@ export class ClusterLease {
     if (this.#without || (!this.#held && this.#parts.epoch === 1)) return;
     const failed = await clearLease({ ...this.#parts, stopNow: new AbortController().signal });
     this.#held = undefined;
-    if (failed !== undefined) this.#warn(notCleared(failed));
+    if (failed !== undefined) this.#warn(notCleared(failed, this.#parts.contexts));
   }
 
   async #take(): Promise<void> {
@@ -127,7 +131,7 @@ export class ClusterLease {
     const { holder } = seen;
     if (holder === undefined || holder === run || (await isOver(holder, store))) return false;
     if (holder === alongside) return true;
-    throw leaseBusy(seen);
+    throw leaseBusy(seen, this.#parts.contexts);
   }
 
   async #send(write: KubeWrite): Promise<LeaseSeen> {
@@ -166,10 +170,10 @@ export async function clearLease(parts: ClearParts): Promise<string | undefined>
   }
 }
 
-export function notCleared(why: string): string {
+export function notCleared(why: string, contexts: Contexts | undefined): string {
   return (
     `the Lease drctl in kube-system still names this run, which has ended: ${why}. The next run that is kept here ` +
-    'takes it; for anybody else: kubectl -n kube-system delete lease drctl'
+    `takes it; for anybody else: ${leaseRemoval(contexts)}`
   );
 }
 

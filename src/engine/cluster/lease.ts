@@ -1,4 +1,5 @@
 import { DrctlError, isDrctlError, messageOf } from '../../model/errors.ts';
+import { type Contexts, inPlace } from '../../model/in-context.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { PlannedLease } from '../../model/plan.ts';
 import { foldRun } from '../../journal/fold.ts';
@@ -146,7 +147,12 @@ export function heldWords({ holder, drivenBy, renewedAt, keptIn }: LeaseSeen): s
   return `run ${holder ?? ''} holds it: ${drivenBy}${seen}; kept in ${keptIn}`;
 }
 
-export function leaseBusy(seen: LeaseSeen): DrctlError {
+/** Every cluster has a Lease of this name, so the command must say which one. */
+export function leaseRemoval(contexts: Contexts | undefined): string {
+  return inPlace('kubectl -n kube-system delete lease drctl', 'cluster', contexts);
+}
+
+export function leaseBusy(seen: LeaseSeen, contexts: Contexts): DrctlError {
   const run = seen.holder ?? '';
   return new DrctlError('ClusterBusy', 'user', `another run on this cluster is not finished: ${heldWords(seen)}`, {
     exit: 'driven',
@@ -154,7 +160,7 @@ export function leaseBusy(seen: LeaseSeen): DrctlError {
       `talk to them first; then, where that run is kept: drctl status ${run}`,
       `to continue it there: drctl resume ${run}`,
       `if both must run at once, add: --alongside ${run} --because REASON`,
-      `if that run and the place it is kept in are gone for good: kubectl -n kube-system delete lease drctl`,
+      `if that run and the place it is kept in are gone for good: ${leaseRemoval(contexts)}`,
     ],
   });
 }

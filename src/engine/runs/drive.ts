@@ -1,6 +1,6 @@
 import type { Change } from '../../model/change.ts';
 import type { Action } from '../../model/action.ts';
-import type { Contexts } from '../../model/in-context.ts';
+import { contextsOf } from '../../model/in-context.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Runbook } from '../../model/runbook.ts';
 import { ownClusterOf, type Target } from '../../model/target.ts';
@@ -130,6 +130,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       driver: request.driver,
       store: request.store,
       world,
+      contexts: contextsOf(target),
       door,
       clock,
       host,
@@ -144,18 +145,6 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     clock,
     skip: request.skip,
     ...(request.given && { given: request.given }),
-  };
-}
-
-export function contextsOf({ cluster, argocd, aws }: Target): Contexts {
-  const { region = '', profile, endpoint } = aws ?? {};
-  return {
-    cluster: cluster.context,
-    ...(argocd && { argocd: argocd.context }),
-    kubeconfigs: { cluster: cluster.kubeconfig, ...(argocd && { argocd: argocd.kubeconfig }) },
-    ...(aws && {
-      aws: { region, ...(profile !== undefined && { profile }), ...(endpoint !== undefined && { endpoint }) },
-    }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { digestOf, type Digest } from '../../model/digest.ts';
 import { DrctlError } from '../../model/errors.ts';
+import { contextsOf } from '../../model/in-context.ts';
 import type { RunOpened } from '../../model/journal.ts';
 import { stepsOf, type Plan } from '../../model/plan.ts';
 import type { Identity } from '../../model/target.ts';
@@ -12,7 +13,6 @@ import type { RunContext } from '../steps/run-context.ts';
 import type { Drain } from '../drain.ts';
 import {
   conduct,
-  contextsOf,
   runContextOf,
   endingNow,
   planContextOf,
