@@ -53,3 +53,9 @@ export function retainAllLine(namespace: string): string {
   const range = `{range .items[?(@.spec.claimRef.namespace=="${namespace}")]}{.metadata.name}{"\\n"}{end}`;
   return `kubectl get pv -o jsonpath=${quoted(range)} | xargs -I{} ${retainLine('NAME').replace('NAME', '{}')}`;
 }
+
+/** Advice to add a step, whole, so that it can be pasted into the runbook. `input` is YAML between braces. */
+export function addStepLine(uses: string, input: string, gate: 'asks' | 'none' = 'none'): string {
+  const id = uses.replace('/', '-');
+  return `add a step before this one: {id: ${id}, uses: ${uses}, ${gate === 'asks' ? 'gate: {confirm: true}, ' : ''}with: {${input}}}`;
+}

@@ -247,3 +247,8 @@ export async function clusterNames(
   );
   return { ...clusterNamesOf(eksArn, made), ...(lost && { lost }) };
 }
+
+/** EC2 is still making it, or has given up. One that EC2 may not decrypt is deleted after a while (EC2 API, `VolumeState`). */
+export function isUnfinished({ state }: CloudVolume): boolean {
+  return state === 'creating' || state === 'error';
+}

@@ -1,3 +1,4 @@
+import { isUnfinished } from './disks.ts';
 import { isMadeAfter, LATELY } from './lately.ts';
 import type { InventoryRow } from './inventory.ts';
 import type { PvFacts } from './persistent-volume.ts';
@@ -48,6 +49,7 @@ export function verdictsOf(
     if (disk && theirs.has(volume))
       return { state: "another cluster's", because: `made for cluster ${disk.clusters.join(' and ')}` };
     if (!disk) return { state: 'in doubt', because: 'no cloud was asked about it' };
+    if (isUnfinished(disk)) return { state: 'in doubt', because: `its state in EC2 is ${disk.state}` };
     const taken = strayed.find(({ name }) => name === row.pv)?.claim;
     if (taken) return { state: 'in doubt', because: `claim ${taken.namespace}/${taken.name} has it now` };
     if (isNew(row)) return { state: 'new', because: 'made after the incident start; it may hold newer data' };

@@ -1,4 +1,5 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
+import { isUnfinished } from '../inventory/disks.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
@@ -171,6 +172,10 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   const look = `aws ec2 describe-volumes --volume-ids ${id}`;
   if (!disk || disk.state === 'deleting' || disk.state === 'deleted')
     return { state: 'bad', text: `EC2 has no volume ${id}, which claim ${name} needs`, look };
+  if (isUnfinished(disk)) {
+    const text = `Volume ${id} of claim ${name} is in state ${disk.state}: no pod can use it`;
+    return { state: 'bad', text, look, ...(disk.state === 'creating' && { mayCome: true }) };
+  }
   const owner = ownerOf(disk);
   if (owner !== undefined && !isOwnName(owner, name, at))
     return { state: 'bad', text: `Claim ${name} is on volume ${id}, which was made for claim ${owner}`, look };

@@ -100,6 +100,11 @@ describe('the last look', () => {
       { ...WELL, volumes: [] },
       'bad: EC2 has no volume vol-0, which claim shop/data-db-0 needs',
     ],
+    ...['creating', 'error'].map((state): [string, Still, string] => [
+      `a disk in state ${state}`,
+      { ...WELL, volumes: [disk('vol-0', { state })] },
+      `bad: Volume vol-0 of claim shop/data-db-0 is in state ${state}: no pod can use it`,
+    ]),
     [
       'an empty disk, while the old one waits',
       { objects: [claim, volume, old], volumes: [disk('vol-0', { createTime: AFTER }), disk('vol-old')] },

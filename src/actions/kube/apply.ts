@@ -13,6 +13,7 @@ import { kubeApply as applyKind } from '../../changes/kube-apply.ts';
 import { kubeCreate as createKind } from '../../changes/kube-create.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
+import { addStepLine } from '../next.ts';
 import { applyInput, type ApplyInput } from './apply-input.ts';
 import { conflictGuard, observeApply, type ApplySeen, type Wanted } from './apply-observe.ts';
 import { besides, holds, merged, partOf, sameForServer } from './compare.ts';
@@ -198,7 +199,11 @@ function refusals(given: ApplyInput, seen: ApplySeen, about: string | undefined)
     text: `${set} would start on new, empty volumes: ${claim} is not there, but ${volume} waits for it; pv/rebind comes first`,
     next: [
       about === undefined || claim.startsWith(`${about}/`)
-        ? 'add a step before this one: {uses: pv/rebind}'
+        ? addStepLine(
+            'pv/rebind',
+            `namespace: ${claim.split('/')[0] ?? ''}, manifests: ${JSON.stringify(given.path)}`,
+            'asks',
+          )
         : `bring back namespace ${claim.split('/')[0] ?? ''} first: the same run with --param namespace=${claim.split('/')[0] ?? ''}`,
     ],
   }));

@@ -27,17 +27,21 @@ import {
 import { refusedDeletions } from './refused-deletions.ts';
 import { deleteNewClaim, deleteWaitingClaim } from './new-claim-changes.ts';
 import { retainPv } from './retain-change.ts';
+import { unblockLines } from './unblock.ts';
 import { verdictOf, type Verdict } from './set-aside-verdict.ts';
 
 const count = z.int().min(1).max(10_000);
 
-const input = z.strictObject({
-  namespace: z.string().min(1).describe('Where the claims live'),
-  statefulSets: z
-    .record(z.string(), z.record(z.string(), count))
-    .refine((sets) => Object.values(sets).some((templates) => Object.keys(templates).length > 0), 'it names no claim')
-    .describe('Claims of StatefulSets: set, volumeClaimTemplate, how many: {zookeeper: {data: 3}}'),
-});
+const input = z
+  .strictObject({
+    namespace: z.string().min(1).describe('Where the claims live'),
+    claims: z.array(z.string().min(1)).default([]).describe('Claims by name'),
+    statefulSets: z
+      .record(z.string(), z.record(z.string(), count))
+      .default({})
+      .describe('Claims of StatefulSets: set, volumeClaimTemplate, how many: {zookeeper: {data: 3}}'),
+  })
+  .refine((given) => expectedClaimsOf(given, []).length > 0, 'it names no claim');
 
 type Input = z.infer<typeof input>;
 
@@ -117,7 +121,7 @@ function asideOf(judged: readonly Judged[]): Aside[] {
 function plan(given: Input, { survey, workloads, snapshots }: Seen, situation: Situation): Planned {
   const judged = judgedOf(given, survey, situation);
   const refusals = judged.flatMap((one) => refusalsOf(one, workloads));
-  if (refusals.length > 0) return blocked(refusals, judged);
+  if (refusals.length > 0) return blocked(refusals, judged, nextOf(judged, { survey, workloads }, situation));
   const aside = asideOf(judged);
   if (aside.length === 0) {
     const restored = judged.filter(({ verdict }) => verdict.is === 'restored').length;
@@ -185,20 +189,31 @@ function refusalsOf({ match, verdict }: Judged, workloads: Workloads): string[][
   return obstaclesTo(match.claim, workloads).map(({ text }) => [`${namespace}/${name}`, text]);
 }
 
-function blocked(refusals: readonly string[][], judged: readonly Judged[]): Planned {
+function blocked(refusals: readonly string[][], judged: readonly Judged[], next: readonly string[]): Planned {
   const [first = []] = refusals;
   const more = refusals.length > 1 ? ` (and ${refusals.length - 1} more)` : '';
   return {
     effect: 'blocked',
     because: `${first.join(': ')}${more}`,
-    next: nextOf(judged),
+    next,
     guards: judged.flatMap(({ verdict }) => (verdict.is === 'refused' && verdict.guard ? [verdict.guard] : [])),
     evidence: [{ title: 'What speaks against it', columns: ['claim', 'finding'], rows: refusals }, tableOf(judged)],
   };
 }
 
-function nextOf(judged: readonly Judged[]): string[] {
+function nextOf(
+  judged: readonly Judged[],
+  { survey, workloads }: Omit<Seen, 'snapshots'>,
+  situation: Situation,
+): readonly string[] {
   if (judged.some(({ verdict }) => verdict.is === 'refused' && verdict.because === NO_IMPACT)) return [SAY_IMPACT];
+  // a disk that was restored can vanish: EC2 deletes one that it may not decrypt
+  const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');
+  if (gone) return unblockLines(gone.match, survey.volumes, situation);
+  const stops = asideOf(judged).flatMap(({ match }) =>
+    obstaclesTo(match.claim, workloads).flatMap(({ next }) => next ?? []),
+  );
+  if (stops.length > 0) return [...new Set(stops)];
   return [`see what each disk is: drctl volumes --namespace ${judged[0]?.match.claim.namespace ?? ''}`];
 }
 

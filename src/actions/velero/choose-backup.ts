@@ -1,7 +1,7 @@
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
-import { snapshotsOf } from '../next.ts';
+import { addStepLine, snapshotsOf } from '../next.ts';
 import { holdsKind } from './backup-scope.ts';
 import { backupTable } from './backup-table.ts';
 import type { CopiedDisks, CopiedFiles } from './copied-disks.ts';
@@ -204,16 +204,16 @@ function muchNewerAmong(all: readonly BackupFacts[], chosen: BackupFacts, wanted
 
 /** What it left out, nobody can tell from its labels alone. */
 function selectedOnly(
-  { name, scope }: BackupFacts,
+  { name, scope, schedule }: BackupFacts,
   before: readonly BackupFacts[],
   { backup, selector }: Wanted,
 ): Chosen['guards'] {
-  const other = before.find((one) => !one.scope.isSelected);
+  const other = before.find((one) => !one.scope.isSelected) ?? before.find((one) => one.schedule !== schedule);
   if (!scope.isSelected || !other || backup !== undefined || selector !== undefined) return [];
   return [
     {
       guard: guardOf('selected', name, other.name, true),
-      because: `backup ${name} has only objects with certain labels, and ${other.name} has all`,
+      because: `backup ${name} has only objects with certain labels, and ${other.name} ${other.scope.isSelected ? 'may have others' : 'has all'}`,
       next: [`see which: velero backup describe ${name}`, `or take the other one: --backup ${other.name}`],
     },
   ];
@@ -302,7 +302,7 @@ function doubtsOf(
     doubts.push({
       guard: guardOf('expires', name, expiration, true),
       because: `backup ${name} runs out at ${expiration}`,
-      next: ['add a step before this one: {uses: velero/location, with: {state: read-only}}'],
+      next: [addStepLine('velero/location', 'state: read-only')],
     });
   return doubts;
 }

@@ -40,7 +40,7 @@ export function outcomeOf(
   }
   const without = [
     ...withoutData(claims, 'empty', 'is on a new, empty volume'),
-    ...withoutData(claims, 'gone', 'is on a volume whose disk is gone'),
+    ...withoutData(claims, 'gone', 'is on a volume whose disk is gone or has failed'),
   ];
   if (without.length > 0)
     return {

@@ -20,7 +20,7 @@ import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { outcomeOf } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
-import { type RestoredClaim, restoredClaims, setsText } from './restored-claims.ts';
+import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
 import { refusalBeside, type Survivor, survivorsOf } from './survivors.ts';
 import {
   backupsIn,
@@ -31,7 +31,7 @@ import {
   schedulesIn,
   VELERO_API,
 } from './survey.ts';
-import { SAY_IMPACT, showLine } from '../next.ts';
+import { addStepLine, SAY_IMPACT, showLine } from '../next.ts';
 import { advisedIn } from './commands.ts';
 
 const expected = z.strictObject({
@@ -252,7 +252,9 @@ function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | u
   const gap = Math.round((Date.parse(impactAt) - Date.parse(backup?.startedAt ?? '')) / 60_000) * 60_000;
   if (!backup || !(gap > 0)) return undefined;
   const [first = `namespace ${given.namespace}`, ...others] = expectedClaims(given);
-  const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+  const isMore = claimsIn(backup, seen.copied ?? {}).some((name) => ![first, ...others].includes(name));
+  const beside = isMore && expectedClaims(given).length > 0 ? ', and on any other claim that this step restores' : '';
+  const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}${beside}`;
   return `The last ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backup is ${backup.name}`;
 }
 
@@ -323,12 +325,7 @@ function alreadyThere(given: Input, { claims }: Seen): Planned {
   return {
     effect: 'blocked',
     because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
-    next: [
-      `add a step before this one: {uses: pv/set-aside, gate: {confirm: true}, with: {namespace: ${given.namespace}, statefulSets: ${setsText(
-        inTheWay,
-        given.expect.map(({ name }) => name),
-      )}}}`,
-    ],
+    next: [addStepLine('pv/set-aside', `namespace: ${given.namespace}, claims: [${inTheWay.join(', ')}]`, 'asks')],
   };
 }
 

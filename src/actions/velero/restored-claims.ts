@@ -13,7 +13,7 @@ export interface RestoredClaim {
   readonly name: string;
   /**
    * `restored`: its volume came out of a backup, or is the one that it had. `waiting`: it has no volume. `empty`: its volume was made anew.
-   * `gone`: its volume has no disk any more. `older`: it was there before the disaster.
+   * `gone`: its volume has no disk any more, or one that has failed. `older`: it was there before the disaster.
    */
   readonly state: 'restored' | 'waiting' | 'empty' | 'gone' | 'older';
   /** The backup out of which Velero has made it, as its label says: at most 63 characters. */
@@ -82,23 +82,12 @@ function stateOf(claim: ClaimFacts, volume: Volume | undefined, known: Known): R
   if (isOld(claim.createdAt)) return 'older';
   const id = ec2VolumeIdOf(volume?.pv.handle);
   const disk = id === undefined ? undefined : disks?.get(id);
-  if (disks && id !== undefined && isGone(disk)) return 'gone';
+  if (disks && id !== undefined && (isGone(disk) || disk.state === 'error')) return 'gone';
+  if (disk?.state === 'creating') return 'waiting';
   // a snapshot fills the volume once it is made, which may wait for a pod
   if (claim.dataSource !== undefined) return 'restored';
   if (!volume || claim.phase !== 'Bound') return 'waiting';
   const { pv, isMade } = volume;
   if (isMade || isOld(disk?.createTime ?? pv.createdAt)) return 'restored';
   return claim.restoredBy !== undefined && isFilled(claim, files, pv.createdAt ?? '') ? 'restored' : 'empty';
-}
-
-/** As pv/set-aside takes claims: `{"db":{"data":3}}`. `sets` are names of StatefulSets; of another claim the first word is taken for its template. */
-export function setsText(claims: readonly string[], sets: readonly string[]): string {
-  const found: Record<string, Record<string, number>> = {};
-  for (const claim of claims) {
-    const [, stem = claim, ordinal = '0'] = /^(.+)-(\d+)$/.exec(claim) ?? [];
-    const set = sets.find((name) => stem.endsWith(`-${name}`)) ?? stem.slice(stem.indexOf('-') + 1);
-    const template = stem.slice(0, -set.length - 1) || 'TEMPLATE';
-    found[set] = { ...found[set], [template]: Math.max(found[set]?.[template] ?? 0, Number(ordinal) + 1) };
-  }
-  return JSON.stringify(found);
 }

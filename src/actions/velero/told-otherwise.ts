@@ -21,7 +21,7 @@ interface Restored {
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */
 export function fromAnother(
   { namespace, veleroNamespace }: Place,
-  { restore, claims }: Restored,
+  { restore, claims, missing }: Restored & { readonly missing: readonly string[] },
   { backup }: Situation,
 ): Planned | undefined {
   if (backup === undefined) return undefined;
@@ -29,7 +29,12 @@ export function fromAnother(
   const used = restore ? textAt(restore, 'spec', 'backupName') : labels.find((one) => !isLabelOf(backup, one));
   if (used === undefined || used === backup) return undefined;
   const phase = textAt(restore, 'status', 'phase');
-  if (restore && hasEnded(restore) && labels.length === 0 && (phase !== 'Completed' || claims.length > 0))
+  if (
+    restore &&
+    hasEnded(restore) &&
+    labels.length === 0 &&
+    (phase !== 'Completed' || claims.length + missing.length > 0)
+  )
     return {
       effect: 'blocked',
       because: `backup ${backup} cannot be restored yet: the Restore of ${used} is in the way. It ended ${phase ?? ''}`,

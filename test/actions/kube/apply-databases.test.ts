@@ -39,7 +39,7 @@ it('makes no database while a volume waits for one of its claims: the operator w
   const waiting = pvObject({ name: 'old', claim: 'shop/orders-2', phaseSince: '2026-11-20T10:00:00Z' });
   const text = blockedBecause(await plan(CLUSTER, [claim(1, 'primary'), waiting]));
   expect(text).toContain('shop/orders-2 is not there, but old waits for it; pv/rebind comes first');
-  expect(text).toContain('add a step before this one: {uses: pv/rebind}');
+  expect(text).toContain('add a step before this one: {id: pv-rebind, uses: pv/rebind');
   // of a member that was replaced long before the disaster
   const inUse = pvObject({ name: 'new', claim: 'shop/orders-1', phase: 'Bound' });
   expect(await plan(CLUSTER, [claim(1, 'primary'), waiting, inUse], '2026-12-01T00:00:00Z')).toMatchObject({

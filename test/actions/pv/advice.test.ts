@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { mindOf } from '../../../src/actions/minds.ts';
+import { addStepLine } from '../../../src/actions/next.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { claimObject, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import type { Still } from '../../inventory/still-world.ts';
@@ -25,6 +27,16 @@ it('keeps the disks of the other members before it says to stop the set of a cla
 it('says how to correct the place that a volume of another driver asks for', async () => {
   const local = pvObject({ driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' });
   expect(await adviceIn({ objects: [nodeObject(), local] })).toContain('kubectl replace --force -f pv-0.yaml');
+});
+
+it('a step that it advises to add has all that a runbook asks of a step', () => {
+  const line = addStepLine('pv/set-aside', 'namespace: shop, claims: [data]', 'asks');
+  expect(parse(line.slice(line.indexOf('{')))).toEqual({
+    id: 'pv-set-aside',
+    uses: 'pv/set-aside',
+    gate: { confirm: true },
+    with: { namespace: 'shop', claims: ['data'] },
+  });
 });
 
 it('writes no sentence behind a command', () => {

@@ -273,3 +273,23 @@ describe('pv/set-aside', () => {
     },
   );
 });
+
+describe('pv/set-aside: the way on', () => {
+  const named = { namespace: 'shop', claims: ['data-kafka-0'] };
+  const nextOf = async (still: Still): Promise<string> => {
+    const planned = await plan(still, { impactAt }, named);
+    return 'next' in planned ? planned.next.join('\n') : '';
+  };
+
+  it('takes a claim by name, once a person has stopped what is no StatefulSet', async () => {
+    expect(await nextOf({ objects: [newPv(), claim(), podObject()] })).toMatch(/kubectl -n shop/);
+    const planned = await plan({ objects: [newPv(), claim()] }, { impactAt }, named);
+    expect(labels(changesIn(planned))).toContain('kube/delete PersistentVolumeClaim data-kafka-0');
+  });
+
+  it('says how to get rid of a claim whose disk has vanished', async () => {
+    expect(await nextOf({ objects: [kept, claim()], volumes: [] })).toContain(
+      'kubectl delete pvc -n shop data-kafka-0',
+    );
+  });
+});

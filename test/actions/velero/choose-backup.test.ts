@@ -123,6 +123,9 @@ test('a backup that leaves the wanted kinds out is none, and one of certain labe
   expect(found([short, backup('none', '10', { scope: { ...scope, excluded: ['statefulsets.apps'] } })]).backup?.name).toBe('sets'); // prettier-ignore
   expect(choose([labelled, backup('nightly', '02')])).toEqual(['labelled', 'selected']);
   expect(choose([labelled])).toEqual(['labelled']);
+  const ofSchedule = (schedule: string) => ({ ...backup('db', '02'), scope: labelled.scope, schedule });
+  expect(choose([{ ...labelled, schedule: 'cache' }, ofSchedule('db')])).toEqual(['labelled', 'selected']);
+  expect(choose([{ ...labelled, schedule: 'cache' }, ofSchedule('cache')])).toEqual(['labelled']);
 });
 
 test('one that ended with errors is named where the last good one is more than a day older', () => {

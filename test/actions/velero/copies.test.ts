@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { chooseBackup } from '../../../src/actions/velero/choose-backup.ts';
 import { copiedFiles } from '../../../src/actions/velero/copied-disks.ts';
-import { setsText } from '../../../src/actions/velero/restored-claims.ts';
 import { backupFactsOf } from '../../../src/actions/velero/survey.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { make } from '../../consequences/objects.ts';
@@ -46,9 +45,4 @@ it.each([
   ['was to copy files, and has none', backup('new', '09', {}, { defaultVolumesToFsBackup: true })],
 ])('a backup that %s is asked about where an earlier one has the claim', async (_, newest) => {
   expect(await choose([newest, backup('old', '08')], files('old', 'blog'))).toEqual(['new', 'no-copy-seen']);
-});
-
-it('the advice to set claims aside names their sets as pv/set-aside takes them', () => {
-  const claims = ['wal-data-db-0', 'wal-data-db-2', 'data-my-cache-0'];
-  expect(JSON.parse(setsText(claims, ['db']))).toEqual({ db: { 'wal-data': 3 }, 'my-cache': { data: 1 } });
 });
