@@ -11,6 +11,7 @@ import type { Manifest, Unrendered } from './manifest.ts';
 import { oldBootstrapAmong } from './old-bootstrap.ts';
 import { isManaged } from './managed.ts';
 import { sourceOf } from './rivals.ts';
+import { isBesideChart } from './seeds.ts';
 
 /** Folders whose members are each for another cluster or environment. */
 const PARENTS = /^(?:overlays|clusters|environments?|envs?|stages|rings|regions)$/;
@@ -80,9 +81,7 @@ export function apartIn(
     const applied = collision.manifests.filter((one) => isManaged(one.owner) || !isPutAway(one));
     const away = loose.find(isPutAway);
     if (away && applied.length < 2) return `${dirname(away.file)} may hold what is not applied`;
-    const beside = loose.find(
-      ({ file, owner, unrendered }) => !owner && !unrendered && charts.some(({ folder }) => folder === dirname(file)),
-    );
+    const beside = loose.find((one) => isBesideChart(one, charts));
     if (beside && applied.length < 3) return `Helm does not read ${beside.file}, and nothing here deploys it`;
     const patch = loose.find(({ file, owner }) => !owner && PATCH.test(file));
     if (patch && applied.length < 3 && !isArgoObject(collision))

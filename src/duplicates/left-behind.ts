@@ -25,10 +25,13 @@ export function stayersAmong(
   const there = after.filter((one) => one.deploys).map(labelOf);
   const later = Map.groupBy(kept, (one) => one.before);
   const below = belowAmong(before);
-  return before
-    .filter(
-      (one) => one.deploys && hasPlainName(one) && !isPutAway(one) && (!isPrunable(one) || guardOf(one, one.deploys)),
-    )
+  const stays = (one: Manifest): boolean => !isPrunable(one) || guardOf(one, one.deploys) !== undefined;
+  const deployers = before.filter((one) => one.deploys && hasPlainName(one) && !isPutAway(one));
+  // of two owners that hold one file, one is enough to prune it
+  const placeOf = (one: Manifest): string => [one.file, one.ordinal, one.owner?.home, labelOf(one)].join('\0');
+  const going = new Set(deployers.filter((one) => !stays(one)).map(placeOf));
+  return deployers
+    .filter((one) => !going.has(placeOf(one)))
     .filter((one) => deploymentsOf(one).some(({ owner }) => owner.prunes || owner.cascades))
     .filter((one) => !there.some((label) => isSameLabel(label, labelOf(one))))
     .flatMap((deployer) =>

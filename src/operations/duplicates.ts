@@ -11,6 +11,7 @@ import { isArgoObject, type Surroundings } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import type { UnrenderedChart } from '../duplicates/roles.ts';
 import { releasesIn } from '../duplicates/releases.ts';
+import { whySeed } from '../duplicates/seeds.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { ManifestAccess, NotRead } from '../ports/manifest-files.ts';
 import { excluding } from './excluding.ts';
@@ -175,7 +176,8 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
   const isMeant = (one: Manifest): boolean =>
     (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
   const whyApart: WhyApart = (collision) =>
-    input.namespace !== undefined && collision.manifests.some(isMeant) ? undefined : apartOf(collision);
+    whySeed(collision.manifests, scan.unrendered, STDIN) ??
+    (input.namespace !== undefined && collision.manifests.some(isMeant) ? undefined : apartOf(collision));
   const whyTwice = (one: Manifest): string | undefined => scan.placements.get(one.root)?.whyTwice(one);
   const judging = { strict: input.strict, whyApart, whyTwice, hintOf: beginningsAmong(scan.manifests) };
   const duplicates = collisions

@@ -18,6 +18,7 @@ import { readElsewhere, revisedAmong, sentElsewhere, withOtherSource } from '../
 import { isManaged } from '../duplicates/managed.ts';
 import { chosenAnew, narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
+import { isBesideChart } from '../duplicates/seeds.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
 import { isOfDatabase } from '../inventory/custom-kinds.ts';
@@ -192,7 +193,8 @@ async function judgedChanges(
   const after = { ...later, manifests: standing.after };
   const [isDeployed, isInstalled] = [prunableAmong(before.manifests), installedAmong(before.manifests)];
   const isPrunable = (one: Manifest): boolean =>
-    isDeployed(one) || (one.unrendered !== undefined && hasPlainName(one) && isInstalled(one.unrendered.folder));
+    (isDeployed(one) && !isBesideChart(one, earlier.unrendered)) ||
+    (one.unrendered !== undefined && hasPlainName(one) && isInstalled(one.unrendered.folder));
   const found = compareIdentities(before.manifests, after.manifests, surroundings);
   const moved = found.moved.filter((one) => isPrunable(one.before));
   const unused = archivedAmong(found.removed, before.manifests, isPrunable);

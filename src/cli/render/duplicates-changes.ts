@@ -146,7 +146,7 @@ function mendedText(owners: readonly string[]): string {
 }
 
 function waitingText(gone: readonly Manifest[]): string {
-  return `NOT JUDGED: gone or renamed: ${listed([...new Set(gone.map(label))])}. Its deployer deletes it with its data as soon as it can sync. If only an owner above that one is stuck, this may be at once.`;
+  return `NOT JUDGED: gone or renamed: ${listed([...new Set(gone.map(label))])}. Its deployer deletes it with its data as soon as it can sync, unless its source has it again by then. If only an owner above that one is stuck, this may be at once.`;
 }
 
 function unreadText(gone: readonly string[]): string {
