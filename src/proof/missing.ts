@@ -160,7 +160,7 @@ async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: C
   );
   return [...newest].map(([name, { id, startTime }]) => ({
     state: 'unseen',
-    text: `Claim ${namespace}/${name} is not there, and its disk is gone. Snapshot ${id}, taken at ${startTime}, is left of it`,
+    text: `Claim ${namespace}/${name} is not there, and its disk is gone. Snapshot ${id}, taken at ${startTime}, is left of it. To get it back, add a manifest of the claim`,
     look: `aws ec2 describe-snapshots --snapshot-ids ${id}`,
   }));
 }

@@ -33,7 +33,13 @@ import {
 import { diskReads } from './disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import { besideRelative, type Relatives, relativesOf } from './relatives.ts';
-import { blockedByOrphans, blockedByUnread, orphanedSnapshots, untaggedSnapshots } from './untagged-snapshots.ts';
+import {
+  blockedByOrphans,
+  blockedByUnread,
+  type Orphan,
+  orphanedSnapshots,
+  untaggedSnapshots,
+} from './untagged-snapshots.ts';
 import { zoneFor } from './zones.ts';
 
 interface Seen {
@@ -45,7 +51,7 @@ interface Seen {
   readonly moved: readonly OwnedSnapshot[];
   readonly relatives: Relatives;
   /** Of the namespace, and of no claim that anybody knows. */
-  readonly orphans: readonly CloudSnapshot[];
+  readonly orphans: readonly Orphan[];
   /** The manifests of the namespace. */
   readonly objects: readonly KubeObject[];
   /** Claims that still need a disk, while the VolumeSnapshots of the cluster may not be listed. */
@@ -103,7 +109,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
   );
   const orphans =
-    open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world) : [];
+    open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation) : [];
   const moved = await perhapsMoved(tagged, world, situation);
   const unsure = live ? [] : undecided(expected, seen, situation);
   return { survey: seen, expected, snapshots: all, moved, relatives, orphans, objects: here, unsure };

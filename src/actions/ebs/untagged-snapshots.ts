@@ -1,6 +1,7 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
+import { textAt } from '../../inventory/fields.ts';
 import { claimsOfContents, contentsOf } from '../../inventory/volume-snapshots.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
@@ -61,6 +62,11 @@ export function blockedByUnread(
   };
 }
 
+export interface Orphan extends CloudSnapshot {
+  /** The name of its VolumeSnapshot. Schedules often put the name of the claim into it. */
+  readonly called: string;
+}
+
 /**
  * Snapshots whose VolumeSnapshot has gone with the namespace, and whose claim nothing else tells: neither `known`, nor the tags of a disk that is
  * still there.
@@ -70,21 +76,27 @@ export async function orphanedSnapshots(
   objects: readonly KubeObject[],
   known: readonly OwnedSnapshot[],
   { cloud }: ReadWorld,
-): Promise<readonly CloudSnapshot[]> {
+  { choices = {} }: Pick<Situation, 'choices'>,
+): Promise<readonly Orphan[]> {
   const tied = new Set(known.map(({ snapshot }) => snapshot.id));
-  const ids = [...contentsOf(namespace, objects).keys()].filter((id) => !tied.has(id));
+  // a person has said whose disk that was
+  const chosen = known.filter(({ snapshot }) => Object.values(choices).includes(snapshot.id) && !snapshot.isCopied);
+  const contents = contentsOf(namespace, objects);
+  const ids = [...contents.keys()].filter((id) => !tied.has(id));
   const found =
     ids.length === 0 ? [] : (await cloud.snapshots({ ids })).filter(({ madeFor }) => madeFor.name === undefined);
   const disks =
     found.length === 0 ? [] : await cloud.volumes({ ids: [...new Set(found.map(({ volumeId }) => volumeId))] });
   const there = new Set(disks.filter((one) => isThere(one) && one.madeFor.name !== undefined).map(({ id }) => id));
-  return found.filter(({ volumeId }) => !there.has(volumeId));
+  return found
+    .filter(({ volumeId }) => !there.has(volumeId) && !chosen.some(({ snapshot }) => snapshot.volumeId === volumeId))
+    .map((one) => ({ ...one, called: textAt(contents.get(one.id), 'spec', 'volumeSnapshotRef', 'name') ?? '' }));
 }
 
 /** Nobody is to give a claim up, or to take an older snapshot of it, while such a snapshot may have its data. */
 export function blockedByOrphans(
   choices: readonly Choice[],
-  orphans: readonly CloudSnapshot[],
+  orphans: readonly Orphan[],
   situation: Situation,
 ): Planned | undefined {
   const laterThan = ({ only }: Choice) =>
@@ -98,11 +110,15 @@ export function blockedByOrphans(
   const guard: Guard = { name: 'orphans', object: claim.namespace, evidence, overridable: true };
   if (isOverridden(guard, situation)) return undefined;
   const of = `${claim.namespace}/${claim.name}`;
+  const nameOf = ({ id }: CloudSnapshot): string =>
+    orphans.flatMap((one) => (one.id === id && one.called ? ` (VolumeSnapshot ${one.called})` : [])).join();
   return {
     effect: 'blocked',
     because: `${of} has no volume. VolumeSnapshots of ${claim.namespace} have left snapshots of ${counted(laterThan(choice).length, 'disk')}, and nothing says of which claim each is`,
     next: [
-      ...newest.map((one) => `if ${one.volumeId} was its disk, as of ${one.startTime}: --choose ${of}=${one.id}`),
+      ...newest.map(
+        (one) => `if ${one.volumeId} was its disk, as of ${one.startTime}${nameOf(one)}: --choose ${of}=${one.id}`,
+      ),
       'if none of them is needed: override it',
     ],
     guards: [guard],

@@ -63,7 +63,9 @@ function withSiblings(names: readonly string[], database: KubeObject, operator: 
   const { adoption } = operator ?? {};
   const own = names.filter((name) => operator?.marksOf(database, name));
   const siblings = own.flatMap((name) => adoption?.claimsOf(database, adoption.memberOf(name)) ?? []);
-  return [...new Set([...own, ...siblings])].toSorted();
+  // a member without a volume would start empty, and nobody would have said so
+  const members = own.length === 0 ? [] : (operator?.claimsOf?.(database) ?? []);
+  return [...new Set([...own, ...siblings, ...members])].toSorted();
 }
 
 function ordinalNames(sets: Readonly<Record<string, Readonly<Record<string, number>>>>): string[] {

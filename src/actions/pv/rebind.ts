@@ -35,7 +35,7 @@ import { earlierNames, type Moved, withEarlierVolumes } from './moved-claims.ts'
 import { adoptedOf, askPrimary, primaryEvidence, primaryText, tooLate, withRoles } from './primaries.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
-import { givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
+import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
 import { blocked, guardsOf } from './blocked-claims.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
@@ -173,9 +173,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     running: isAdopted ? await runningIn(given.namespace, world.kube(endpoint)) : [],
     workloads: { ...workloads, refused },
     snapshots: ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids }),
-    copies: matches.some((match) => isIdle(match, situation))
-      ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation)).map(({ snapshot }) => snapshot)
-      : [],
+    copies:
+      all.length === 0 || matches.some((match) => isIdle(match, situation))
+        ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation)).map(({ snapshot }) => snapshot)
+        : [],
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),
   };
 }
@@ -190,7 +191,7 @@ function namespaceFactsOf(namespace: KubeObject): NamespaceFacts {
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey, expected, namespace } = seen;
-  if (expected.length === 0) return withoutClaims(given, seen);
+  if (expected.length === 0) return withoutClaims(given, seen, situation);
   if (seen.unclear) return seen.unclear;
   const unheard = unheardChoices(given.namespace, seen, situation);
   if (unheard.length > 0) return wrongChoice(given.namespace, unheard, seen);
@@ -287,10 +288,12 @@ function wrongChoice(namespace: string, unheard: readonly string[], { all }: See
 }
 
 /** Nothing names a claim: that may be so, or a slip in the path. */
-function withoutClaims(given: Input, seen: Seen): Planned {
+function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey } = seen;
   const { elsewhere = [] } = survey.cloud ?? {};
   if (seen.databases.length > 0 && elsewhere.length > 0) return blockedBy(elsewhere, given);
+  const copied = hasDisks(survey) ? undefined : blockedByCopies(given.namespace, seen.copies, situation);
+  if (copied) return copied;
   if (seen.isDescribed && !hasDisks(survey))
     return { effect: 'satisfied', because: `${given.namespace} has no claims, and there is no volume of it` };
   return {

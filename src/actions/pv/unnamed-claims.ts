@@ -1,11 +1,13 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { isReleasedSince } from '../../inventory/lately.ts';
+import { isReleasedSince, RECENT } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import type { Situation } from '../../model/action.ts';
+import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
+import { digestOf } from '../../model/digest.ts';
+import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { isOfDatabase } from './wanted-claims.ts';
@@ -58,8 +60,7 @@ export function waitingText({ volumes, strayed = [], cloud }: Survey, databases:
   const names = [...new Set(waiting.map(({ claim }) => claim.name))];
   // a choice does not say how the disk was used
   const bare = [...new Set([...tagged.values()].flatMap((claim) => claim?.name ?? []))].toSorted();
-  if (names.length === 0 && bare.length > 0)
-    return `the tags of disks name these claims: ${bare.slice(0, CHOICES).join(', ')}${bare.length > CHOICES ? ' and more' : ''}. Add a manifest of each, with its accessModes and storageClassName. Then resume with --accept-definition`;
+  if (names.length === 0 && bare.length > 0) return `the tags of disks name ${someOf(bare)}: ${ADD_MANIFESTS}`;
   if (names.length === 0)
     return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
   // of two volumes for one claim, a command that is copied must not choose one
@@ -67,6 +68,34 @@ export function waitingText({ volumes, strayed = [], cloud }: Survey, databases:
     return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;
   const choices = waiting.map(({ name, claim }) => `--choose ${claim.namespace}/${claim.name}=${name}`);
   return `volumes wait for claims that no manifest has. A choice skips the checks of age, so look at them first. If each is right: ${choices.toSorted().join(' ')}`;
+}
+
+/** Only snapshots are left of claims that no manifest has. The operator that made these claims would start on empty disks. */
+export function blockedByCopies(
+  namespace: string,
+  snapshots: readonly CloudSnapshot[],
+  situation: Situation,
+): Planned | undefined {
+  const from = Date.parse(situation.impactAt ?? '') - RECENT;
+  const recent = snapshots.filter(({ startTime }) => Date.parse(startTime) > from);
+  const names = [...new Set(recent.flatMap((one) => claimIn(one)?.name ?? []))].toSorted();
+  const means = 'If none of these claims is needed';
+  const guard: Guard = { name: 'copies', object: namespace, evidence: digestOf(names), overridable: true, means };
+  if (names.length === 0 || isOverridden(guard, situation)) return undefined;
+  return {
+    effect: 'blocked',
+    because: `no manifest has a claim of ${namespace}, and snapshots are left of ${someOf(names)}. What makes these claims would start empty`,
+    next: [ADD_MANIFESTS],
+    guards: [guard],
+    lasting: true,
+  };
+}
+
+const ADD_MANIFESTS =
+  'add a manifest of each claim, with its accessModes and storageClassName. Then resume with --accept-definition';
+
+function someOf(names: readonly string[]): string {
+  return `${names.slice(0, CHOICES).join(', ')}${names.length > CHOICES ? ' and more' : ''}`;
 }
 
 /** Claims that a program had made, or members that Git no longer has: their volumes wait, and the step leaves them where they are. */

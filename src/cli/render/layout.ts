@@ -90,6 +90,7 @@ const LABEL = 10;
 /** A label in capitals, and beside it as many paragraphs as there are: `WORST     Deletes 11 claims`. Nothing to say: no line. */
 export function section(label: string, paragraphs: readonly string[], width: number): string[] {
   const blank = ' '.repeat(LABEL);
+  if (label.length >= LABEL && paragraphs.length > 0) return [label, ...section('', paragraphs, width)];
   return paragraphs.flatMap((text, at) => wrapped(text, width, at === 0 ? padded(label, LABEL) : blank, blank));
 }
 

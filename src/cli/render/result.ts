@@ -76,10 +76,11 @@ function headOf({ outcome, exit, state }: RunResult): string {
 }
 
 /** It rests because its last look did not find everything as it should be. */
-function isUnproven({ outcome, proof, steps }: RunState): boolean {
-  return (
-    outcome === 'paused' && proof !== undefined && !isProven(proof.findings) && Object.values(steps).every(hasEnded)
-  );
+function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean {
+  if (outcome !== 'paused' || proof === undefined || isProven(proof.findings)) return false;
+  // a resume that stops at another question has not looked again
+  const isAskedSince = openQuestions.some(({ question, at }) => question.kind !== 'trouble' && at > proof.at);
+  return !isAskedSince && Object.values(steps).every(hasEnded);
 }
 
 function becauseOf({ because, state }: RunResult): string {

@@ -7,3 +7,8 @@ export function byName(patternOf: (database: string) => string): Operator['marks
     return new RegExp(String.raw`^${pattern}\d+$`).test(claim) ? {} : undefined;
   };
 }
+
+/** As a StatefulSet numbers them: `stem0`, `stem1`. */
+export function numbered(stem: string, count = 0): string[] {
+  return Array.from({ length: count }, (_, ordinal) => `${stem}${ordinal}`);
+}

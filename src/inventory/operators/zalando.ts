@@ -1,5 +1,6 @@
+import { numberAt } from '../fields.ts';
 import type { Operator } from './operator.ts';
-import { byName } from './by-name.ts';
+import { byName, numbered } from './by-name.ts';
 
 /**
  * Its StatefulSet has the name of the postgresql object and finds its claims by name; Patroni finds the primary. Without a
@@ -13,4 +14,6 @@ export const zalando: Operator = {
   resource: 'postgresqls',
   pause: { field: 'acid.zalan.do/controller', value: 'paused-by-drctl' },
   marksOf: byName((name) => `pgdata-${name}-`),
+  claimsOf: (database) =>
+    numbered(`pgdata-${database.metadata.name}-`, numberAt(database, 'spec', 'numberOfInstances')),
 };

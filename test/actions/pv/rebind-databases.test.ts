@@ -3,7 +3,14 @@ import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import type { Situation } from '../../../src/model/action.ts';
 import type { Json } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { claimObject, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import {
+  claimObject,
+  ec2Snapshot,
+  ec2VolumeFor,
+  namespaceObject,
+  nodeObject,
+  pvObject,
+} from '../../inventory/objects.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const CLUSTER = 'apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: orders}\nspec: {instances: 3}\n';
@@ -281,4 +288,28 @@ it('offers volumes whose claimRef is gone by the tags of their disks, and takes 
   expect(await claimsIn(planIn(pvRebind, input, still, { choices: { 'shop/orders-2': 'free' } }))).toMatchObject({
     'orders-2': { labels: { 'cnpg.io/cluster': 'orders' } },
   });
+});
+
+it('names a member of a Zalando database of which no volume is left', async () => {
+  const database =
+    'apiVersion: acid.zalan.do/v1\nkind: postgresql\nmetadata: {name: orders}\nspec: {numberOfInstances: 2}\n';
+  expect(blockedBecause(await plan(database, ['pgdata-orders-1']))).toContain('shop/pgdata-orders-0');
+  expect((await plan(database, ['pgdata-orders-0', 'pgdata-orders-1'])).effect).toBe('changes');
+});
+
+it.each([
+  ['2026-11-20T03:00:00Z', 'blocked'],
+  ['2026-10-20T03:00:00Z', 'satisfied'],
+])('an unknown operator, of whose claim only a snapshot of %s is left: %s', async (startTime, effect) => {
+  const text = 'apiVersion: example.com/v1\nkind: Queue\nmetadata: {name: bus, namespace: shop}\n';
+  const snapshots = [ec2Snapshot('snap-1', 'vol-gone', { startTime, tags: ec2VolumeFor('vol-gone', 'bus-0').tags })];
+  const still = {
+    objects: [namespaceObject(), nodeObject()],
+    snapshots,
+    files: [{ path: '/runbooks/m/all.yaml', text }],
+  };
+  const planned = await planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, still, {
+    impactAt: '2026-11-20T10:00:00Z',
+  });
+  expect(planned.effect).toBe(effect);
 });
