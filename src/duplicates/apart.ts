@@ -11,7 +11,6 @@ import type { Manifest, Unrendered } from './manifest.ts';
 import { oldBootstrapAmong } from './old-bootstrap.ts';
 import { isManaged } from './managed.ts';
 import { sourceOf } from './rivals.ts';
-import { isBesideChart } from './seeds.ts';
 
 /** Folders whose members are each for another cluster or environment. */
 const PARENTS = /^(?:overlays|clusters|environments?|envs?|stages|rings|regions)$/;
@@ -132,6 +131,11 @@ function whyAbove(
     whyOwners(collision, stepsAbove(collision.manifests, ownerOf), alikeIn) ??
     oneForEachCluster(firsts)
   );
+}
+
+/** Helm reads no manifest that lies beside `Chart.yaml`. A person applies it, once, and nobody prunes it. */
+export function isBesideChart({ file, owner, unrendered }: Manifest, charts: readonly Unrendered[]): boolean {
+  return !owner && !unrendered && charts.some(({ folder }) => folder === dirname(file));
 }
 
 function leftOutText(one: Manifest): string {

@@ -13,6 +13,7 @@ import { listed } from './listed.ts';
 import { appliedTwice, isRefused, lossOf } from './loss.ts';
 import type { Manifest } from './manifest.ts';
 import { isOfSet, RELEASE } from './prune.ts';
+import { withoutReferences } from './references.ts';
 import { sourceOf } from './rivals.ts';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 
@@ -138,7 +139,8 @@ function comparisonOf({ manifests }: Collision, values: readonly unknown[]): Com
     edits.length === (first.edits?.length ?? 0) &&
     edits.every((edit, at) => edit === first.edits?.[at]);
   if (others.every(isSame)) return { same: true, differences: [], more: false };
-  return values.includes(undefined) ? { same: false, differences: [], more: true } : compare(values);
+  if (values.includes(undefined)) return { same: false, differences: [], more: true };
+  return withoutReferences(compare(values), manifests);
 }
 
 /** With the name and namespace of the cluster: where only they differ in the files, the content is the same. */

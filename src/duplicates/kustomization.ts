@@ -28,7 +28,7 @@ export interface Kustomization {
   /** Changes what its user has gathered, and is no root by itself. */
   readonly isComponent: boolean;
   readonly resources: readonly string[];
-  /** Files that stand in one of its lists behind a `#`. */
+  /** Files, and folders beside it, that stand in one of its lists behind a `#`. */
   readonly commentedOut: readonly string[];
   readonly components: readonly string[];
   readonly naming: Naming;
@@ -100,8 +100,8 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
     folder,
     isComponent: textOf(value['kind']) === 'Component',
     resources: resources.map(inFolder),
-    commentedOut: [...text.matchAll(/^[ \t]*#[ \t#]*- +["']?([\w./-]+\.ya?ml)\b/gm)].map(([, path = '']) =>
-      inFolder(path),
+    commentedOut: [...text.matchAll(/^[ \t]*#[ \t#]*- +["']?([\w./-]+\.ya?ml\b|\.\.\/[\w./-]+)/gm)].map(
+      ([, path = '']) => inFolder(path),
     ),
     components: components.map(inFolder),
     naming: {

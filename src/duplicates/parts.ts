@@ -232,7 +232,8 @@ function builderOf(folder: string, byFolder: ReadonlyMap<string, Kustomization>,
   const above = foldersAround(folder).findLast((path) => byFolder.has(path));
   const isLeftOut =
     (above !== undefined && byFolder.get(above)?.resources.some((path) => isBeside(path, folder, byFolder))) ||
-    listed.has(dirname(folder));
+    listed.has(dirname(folder)) ||
+    [...byFolder.values()].some(({ commentedOut }) => commentedOut.includes(folder));
   return {
     label,
     tool: 'kustomize',

@@ -1,12 +1,6 @@
-import { dirname } from 'node:path/posix';
 import { installedAmong } from './chart-folders.ts';
 import { isManaged } from './managed.ts';
 import type { Manifest, Unrendered } from './manifest.ts';
-
-/** Helm reads no manifest that lies beside `Chart.yaml`. A person applies it, once, and nobody prunes it. */
-export function isBesideChart({ file, owner, unrendered }: Manifest, charts: readonly Unrendered[]): boolean {
-  return !owner && !unrendered && charts.some(({ folder }) => folder === dirname(file));
-}
 
 /**
  * An Application that a person applies to begin with, and the one that its chart then makes of the same name, for the same chart: it deploys

@@ -70,6 +70,8 @@ export interface DuplicatesReport {
   readonly hasDeployer: boolean;
 }
 
+const FOR_PIPED = 'they name no namespace, and --namespace may be meant only for what is piped in';
+
 /** Reads everything once, and what collides a second time. Never throws for what a file holds. */
 export async function findDuplicates(input: DuplicatesInput, access: ManifestAccess): Promise<DuplicatesReport> {
   const range = input.changedSince === undefined ? undefined : rangeOf(input.changedSince);
@@ -175,8 +177,11 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
   // --namespace says that its objects, and piped input, go to one cluster. It says nothing about other namespaces.
   const isMeant = (one: Manifest): boolean =>
     (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
+  const isPiped = input.roots.some(({ paths }) => paths.includes('-'));
+  const isUnplaced = (one: Manifest): boolean => one.namespace === undefined && one.file !== STDIN;
   const whyApart: WhyApart = (collision) =>
     whySeed(collision.manifests, scan.unrendered, STDIN) ??
+    (isPiped && input.namespace !== undefined && collision.manifests.every(isUnplaced) ? FOR_PIPED : undefined) ??
     (input.namespace !== undefined && collision.manifests.some(isMeant) ? undefined : apartOf(collision));
   const whyTwice = (one: Manifest): string | undefined => scan.placements.get(one.root)?.whyTwice(one);
   const judging = { strict: input.strict, whyApart, whyTwice, hintOf: beginningsAmong(scan.manifests) };

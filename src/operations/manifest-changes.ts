@@ -1,4 +1,4 @@
-import { isPutAway } from '../duplicates/apart.ts';
+import { isBesideChart, isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
 import { installedAmong } from '../duplicates/chart-folders.ts';
@@ -18,7 +18,6 @@ import { readElsewhere, revisedAmong, sentElsewhere, withOtherSource } from '../
 import { isManaged } from '../duplicates/managed.ts';
 import { chosenAnew, narrowedSets } from '../duplicates/sets.ts';
 import { standingIn, type Standing } from '../duplicates/standing.ts';
-import { isBesideChart } from '../duplicates/seeds.ts';
 import { unaccountedFor } from '../duplicates/unaccounted.ts';
 import { changedAmong } from '../duplicates/unread.ts';
 import { isOfDatabase } from '../inventory/custom-kinds.ts';
@@ -128,7 +127,7 @@ export async function compareScans(
   return {
     ...known,
     pruned: withSharers(known.pruned, standing),
-    stuck: withoutUnreached(known.stuck.labels, earlier, later),
+    stuck: withoutUnreached(known.stuck.labels, earlier, later).map(known.stuck.nameOf),
     unaccounted: [
       ...crossed.changed,
       ...lost,

@@ -12,6 +12,8 @@ import { NOTHING, type Scan } from './scan-manifests.ts';
 
 export interface Stuck {
   readonly labels: readonly string[];
+  /** The label, with its clusters where another cluster has an owner of that name that is not stuck. */
+  readonly nameOf: (label: string) => string;
   /** An owner of the same name in another cluster may well sync. */
   readonly has: (owner: Owner | undefined) => boolean;
 }
@@ -50,6 +52,11 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
   const everywhere = new Set(all.filter(({ home }) => home.includes('${')).map(({ label }) => label));
   return {
     labels: [...new Set(all.map(({ label }) => label))],
+    nameOf: (label) => {
+      const isElsewhere = deployments.some(({ owner }) => owner.label === label && !stuck.has(keyOf(owner)));
+      const homes = all.flatMap((one) => (one.label === label && one.home !== '' ? one.home : []));
+      return isElsewhere && homes.length > 0 ? `${label} (${homes.join(', ')})` : label;
+    },
     has: (owner) => owner !== undefined && (stuck.has(keyOf(owner)) || everywhere.has(owner.label)),
   };
 }

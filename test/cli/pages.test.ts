@@ -315,17 +315,6 @@ describe('the last lines of a run', () => {
     );
   });
 
-  it('of a resume that stops at another question, show that question and not the old look', () => {
-    const proved = { type: 'run.proved', findings: [{ state: 'bad', text: 'no pod runs' }] } as const;
-    const because = 'a manifest has changed';
-    const asked = { type: 'question.asked', question: { ...QUESTION, kind: 'definition' } } as const;
-    const state = stateOf(linesOf([opened(), proved, asked, { type: 'run.paused', because, waitingFor: [] }]));
-    const end = { run: 'r1', outcome: 'paused', exit: 'paused', because, waitingFor: [], state } as const;
-    const text = resultText(end, { width: 80, colour: false });
-    expect(text).toMatch(/^PAUSED.*\nA manifest has changed/);
-    expect(text).not.toContain('no pod runs');
-  });
-
   it('of a run whose last look found something wrong, name that first, with the command that shows the cause', () => {
     const bad = { state: 'bad', text: 'StatefulSet shop/db has 0 of 1 pods ready', look: 'kubectl describe pod db-0' };
     const findings = [bad, claims] as const;

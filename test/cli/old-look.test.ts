@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { resultText } from '../../src/cli/render/result.ts';
+import { digestOf } from '../../src/model/digest.ts';
+import { linesOf, opened, stateOf } from './samples.ts';
+
+it('a resume that stops at another question shows that question and not the old look', () => {
+  const proved = { type: 'run.proved', findings: [{ state: 'bad', text: 'no pod runs' }] } as const;
+  const because = 'a manifest has changed';
+  const asked = {
+    type: 'question.asked',
+    question: { id: 'changed', kind: 'definition', subject: digestOf('changed'), text: 'Go on?', choices: [] },
+  } as const;
+  const state = stateOf(linesOf([opened(), proved, asked, { type: 'run.paused', because, waitingFor: [] }]));
+  const end = { run: 'r1', outcome: 'paused', exit: 'paused', because, waitingFor: [], state } as const;
+  const text = resultText(end, { width: 80, colour: false });
+  expect(text).toMatch(/^PAUSED.*\nA manifest has changed/);
+  expect(text).not.toContain('no pod runs');
+});

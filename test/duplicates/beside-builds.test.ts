@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { changeOf, flux, manifest, reportOf, type Files } from './folder.ts';
+
+/** What lies in the repository of a program beside its kustomizations, and what several clusters share. */
+const pod = (name: string, account: string): string =>
+  `apiVersion: v1\nkind: Pod\nmetadata: {name: ${name}, namespace: op}\nspec: {serviceAccountName: ${account}}\n`;
+const certaintiesOf = async (...given: Parameters<typeof reportOf>): Promise<string[]> =>
+  (await reportOf(...given)).duplicates.map(({ certainty }) => certainty);
+
+it.each([
+  ['op-runner', []],
+  ['other', ['spec.serviceAccountName']],
+])('a name that kustomize gives its prefix is no difference: %s', async (account, paths) => {
+  const { duplicates } = await reportOf({
+    'config/kustomization.yaml': 'namePrefix: op-\nresources: [pod.yaml]\n',
+    'config/pod.yaml': pod('manager', 'runner'),
+    'dist/install.yaml': pod('op-manager', account),
+  });
+  expect(duplicates.map(({ differences }) => differences.map(({ path }) => path))).toEqual([paths]);
+});
+
+it('folders that their kustomizations have behind a # may be in no cluster', async () => {
+  const operator = (name: string): Files => ({
+    [`${name}/default/kustomization.yaml`]: `namespace: ${name}\nresources:\n- a.yaml\n#- ../metrics\n`,
+    [`${name}/default/a.yaml`]: manifest('v1', 'ConfigMap', 'a'),
+    [`${name}/metrics/kustomization.yaml`]: 'resources: [m.yaml]\n',
+    [`${name}/metrics/m.yaml`]: manifest('v1', 'ConfigMap', 'metrics', 'system', name),
+  });
+  expect(await certaintiesOf({ ...operator('one'), ...operator('two') })).toEqual(['possible']);
+});
+
+it('the namespace of a chart that is piped in does not make other files collide', async () => {
+  const files = {
+    'one/a.yaml': manifest('v1', 'ConfigMap', 'a'),
+    'two/a.yaml': manifest('v1', 'ConfigMap', 'a', undefined, 'b'),
+  };
+  const piped = { namespace: 'web', paths: ['', '-'] };
+  expect(await certaintiesOf(files, { namespace: 'web' })).toEqual(['duplicate']);
+  expect(await certaintiesOf(files, { ...piped, stdin: manifest('v1', 'ConfigMap', 'web') })).toEqual(['possible']);
+  expect(await certaintiesOf(files, { ...piped, stdin: manifest('v1', 'ConfigMap', 'a') })).toEqual(['duplicate']);
+});
+
+it('an owner that cannot sync in one cluster only is named with that cluster', async () => {
+  const roots = Object.fromEntries(
+    ['prod', 'lab'].map((name) => [
+      `clusters/${name}/flux-system/sync.yaml`,
+      flux('flux-system', `./clusters/${name}`),
+    ]),
+  );
+  const lab = { ...roots, 'clusters/lab/shop.yaml': flux('shop', 'apps/shop') };
+  const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
+  const before = { ...lab, 'clusters/prod/shop.yaml': flux('shop', 'apps/shop'), 'apps/shop/claim.yaml': claim };
+  expect((await changeOf(before, lab)).changes?.stuck).toEqual(['Kustomization flux-system/shop (clusters/lab)']);
+});
