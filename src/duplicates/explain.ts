@@ -131,7 +131,7 @@ const BUILT = 'compared as their kustomizations change them, with patches and im
 const UNKNOWN = 'the contents are only known when they are built, and were not compared';
 
 /** Of one manifest with the same changes nothing has to be known. */
-function comparisonOf({ manifests }: Collision, values: readonly unknown[]): Comparison {
+function comparisonOf({ manifests, namespace, byOpenNamespace }: Collision, values: readonly unknown[]): Comparison {
   const [first, ...others] = manifests;
   const isSame = ({ edits = [], ...one }: Manifest): boolean =>
     first !== undefined &&
@@ -140,7 +140,15 @@ function comparisonOf({ manifests }: Collision, values: readonly unknown[]): Com
     edits.every((edit, at) => edit === first.edits?.[at]);
   if (others.every(isSame)) return { same: true, differences: [], more: false };
   if (values.includes(undefined)) return { same: false, differences: [], more: true };
-  return withoutReferences(compare(values), manifests);
+  const hasNone = !namespace && !byOpenNamespace;
+  return withoutReferences(compare(hasNone ? values.map(withoutNamespace) : values), manifests);
+}
+
+/** The API server ignores it for a kind that has none. */
+function withoutNamespace(value: unknown): unknown {
+  if (!isJsonObject(value) || !isJsonObject(value['metadata'])) return value;
+  const { namespace: _, ...metadata } = value['metadata'];
+  return { ...value, metadata };
 }
 
 /** With the name and namespace of the cluster: where only they differ in the files, the content is the same. */

@@ -158,11 +158,16 @@ function collisionOf(
   ];
 }
 
-/** Two manifests of one base meet in each overlay: that is one thing to repair. */
+/** Two manifests of one base meet in each overlay: that is one thing to repair. Where owners share an object, each object has owners of its own. */
 function eachOnce(collisions: readonly Collision[]): Collision[] {
-  const sources = ({ manifests, byOpenNamespace, byOpenScope, isApart }: Collision): string =>
-    [byOpenNamespace, byOpenScope, isApart, ...manifests.map(sourceOf).sort()].join('\0');
   const nameOf = ({ namespace, name }: Collision): string => (namespace ? `${namespace}/${name}` : name);
+  const sources = (one: Collision): string => {
+    const { manifests, byOpenNamespace, byOpenScope, isApart } = one;
+    const isShared = new Set(manifests.flatMap(({ owner }) => (isManaged(owner) ? owner.label : []))).size > 1;
+    return [byOpenNamespace, byOpenScope, isApart, isShared && nameOf(one), ...manifests.map(sourceOf).sort()].join(
+      '\0',
+    );
+  };
   return [...Map.groupBy(collisions, sources).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     // in another cluster it has the same name

@@ -108,7 +108,7 @@ export async function findDuplicates(input: DuplicatesInput, access: ManifestAcc
   );
   return {
     ...report,
-    duplicates: excused(report.duplicates, wasThere(were), 'old')
+    duplicates: excused(report.duplicates, wasThere(were, duplicates), 'old')
       .map((one) => (one.passes ? one : named(one)))
       .toSorted((a, b) => (a.passes ? 1 : 0) - (b.passes ? 1 : 0)),
     unreadable: excused(report.unreadable, ({ file, reason }) => old.has(`${file}\0${reason}`), 'old'),

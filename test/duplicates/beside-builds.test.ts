@@ -52,3 +52,47 @@ it('an owner that cannot sync in one cluster only is named with that cluster', a
   const before = { ...lab, 'clusters/prod/shop.yaml': flux('shop', 'apps/shop'), 'apps/shop/claim.yaml': claim };
   expect((await changeOf(before, lab)).changes?.stuck).toEqual(['Kustomization flux-system/shop (clusters/lab)']);
 });
+
+const sharing = (...apps: readonly (readonly [namespace: string, name: string])[]): Files => ({
+  'shared/kustomization.yaml': 'resources: [a.yaml]\n',
+  'shared/a.yaml': manifest('v1', 'ConfigMap', 'shared'),
+  'cluster/all.yaml': apps
+    .map(([namespace, name]) => flux(name, 'shared').replace('spec: {', `spec: {targetNamespace: ${namespace}, `))
+    .join('---\n'),
+});
+
+it('objects of one file that have other owners are findings of their own', async () => {
+  const { duplicates } = await reportOf(sharing(['auth', 'a'], ['auth', 'b'], ['store', 'c'], ['store', 'd']));
+  expect(duplicates.map(({ namespace, alsoAs }) => [namespace, alsoAs])).toEqual([
+    ['auth', []],
+    ['store', []],
+  ]);
+});
+
+it('a change that gives a shared object one more owner names that one', async () => {
+  const two = [
+    ['auth', 'a'],
+    ['auth', 'b'],
+  ] as const;
+  const { duplicates } = await changeOf(sharing(...two), sharing(...two, ['auth', 'c']));
+  expect(duplicates[0]?.because[0]).toBe('New since then: Kustomization flux-system/c');
+});
+
+it('a change that shares the same file in one more namespace is new', async () => {
+  const two = [
+    ['auth', 'a'],
+    ['auth', 'b'],
+  ] as const;
+  const { duplicates } = await changeOf(sharing(...two), sharing(...two, ['web', 'c'], ['web', 'd']));
+  expect(duplicates.map(({ namespace, passes }) => [namespace, passes])).toEqual([
+    ['web', undefined],
+    ['auth', 'old'],
+  ]);
+});
+
+it('a namespace on a kind that has none is no difference', async () => {
+  const stdin = ['one', 'two']
+    .map((at) => manifest('rbac.authorization.k8s.io/v1', 'ClusterRole', 'r', at))
+    .join('---\n');
+  expect((await reportOf({}, { paths: ['-'], stdin })).duplicates).toMatchObject([{ nature: 'copy', differences: [] }]);
+});
