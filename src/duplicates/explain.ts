@@ -59,8 +59,8 @@ export interface Duplicate {
   readonly consequence: string;
   /** Whether more than the object goes when one of its owners deletes it. */
   readonly takesAlong: boolean;
-  /** The owner that cannot sync because of it, where that one prunes. */
-  readonly stops?: string;
+  /** The owners that cannot sync because of it, and that prune. */
+  readonly stops: readonly string[];
 }
 
 interface Judging {
@@ -92,9 +92,8 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
     isOfOneSet(collision) ||
     (isOneManifest(collision) && !loss.isNone) ||
     isRefused(collision);
-  const { owner } = collision.manifests[0] ?? {};
   return {
-    ...(isRefused(collision) && owner?.prunes && { stops: owner.label }),
+    stops: isRefused(collision) ? collision.owners.flatMap(({ prunes, label }) => (prunes ? label : [])) : [],
     place: collision.place,
     group: collision.group,
     kind: collision.kind,

@@ -2,7 +2,7 @@ import { dirname } from 'node:path/posix';
 import { whyOneCluster } from './cluster-names.ts';
 import { clusterNameOf, hasPlainName, homeOf, identityOf, isArgoObject, type Surroundings } from './identity.ts';
 import { isManaged } from './managed.ts';
-import type { Manifest } from './manifest.ts';
+import type { Manifest, Owner } from './manifest.ts';
 import { scopeOf, type DefinedScopes } from './scope.ts';
 import { rivalsAmong, sourceOf, variantsOf, type Variants } from './rivals.ts';
 
@@ -28,6 +28,8 @@ export interface Collision {
   readonly alsoAs: readonly string[];
   /** Where the same manifests meet in several clusters: their folders or destinations. Else empty. */
   readonly clusters: readonly string[];
+  /** The first owner in each of the overlays and clusters that it stands for. */
+  readonly owners: readonly Owner[];
 }
 
 /** Every group of manifests with one identity, in the order in which the first of each stands in the input. */
@@ -154,7 +156,20 @@ function collisionOf(
   const { group = '', kind = '', name = '' } = manifests[0] ?? {};
   const place = left[0]?.place ?? '';
   return [
-    { place, group, kind, namespace, name, manifests, byOpenNamespace, byOpenScope, isApart, alsoAs: [], clusters: [] },
+    {
+      place,
+      group,
+      kind,
+      namespace,
+      name,
+      manifests,
+      byOpenNamespace,
+      byOpenScope,
+      isApart,
+      alsoAs: [],
+      clusters: [],
+      owners: [],
+    },
   ];
 }
 
@@ -168,13 +183,16 @@ function eachOnce(collisions: readonly Collision[]): Collision[] {
       '\0',
     );
   };
-  return [...Map.groupBy(collisions, sources).values()].flatMap(([first, ...others]) => {
+  return [...Map.groupBy(collisions, sources).values()].flatMap((all) => {
+    // a kustomization that nobody deploys must not stand for one that is deployed
+    const first = all.find(({ manifests }) => isManaged(manifests[0]?.owner)) ?? all[0];
     if (!first) return [];
     // in another cluster it has the same name
-    const names = new Set(others.map(nameOf));
+    const names = new Set(all.map(nameOf));
     names.delete(nameOf(first));
-    const clusters = [...new Set([first, ...others].map(clusterOf))].toSorted();
-    return [{ ...first, alsoAs: [...names], clusters: clusters.length > 1 ? clusters : [] }];
+    const clusters = [...new Set(all.map(clusterOf))].toSorted();
+    const owners = all.flatMap(({ manifests }) => manifests[0]?.owner ?? []);
+    return [{ ...first, owners, alsoAs: [...names], clusters: clusters.length > 1 ? clusters : [] }];
   });
 }
 

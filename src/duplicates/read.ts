@@ -127,6 +127,8 @@ function isPatchForFlux(apiVersion: string, kind: string, spec: unknown): boolea
 
 function judgeName(metadata: unknown, apiVersion: string, kind: string): Verdict {
   const named = isJsonObject(metadata) && (isName(metadata['name']) || isName(metadata['generateName']));
+  // catalog-info.yaml, which has a name like an object
+  if (apiVersion.startsWith('backstage.io/')) return { ignored: `${kind} of ${apiVersion} is an entry of a catalogue` };
   if (named) return 'object';
   const group = apiVersion.slice(0, Math.max(0, apiVersion.lastIndexOf('/')));
   const isSettings = (metadata === undefined || metadata === null) && /Config(?:uration)?$/.test(kind);

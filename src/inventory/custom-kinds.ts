@@ -20,5 +20,7 @@ export function isCustom(apiVersion: string, kind: string): boolean {
 
 /** What an operator makes volumes for, as far as anybody can tell. */
 export function isOfDatabase(apiVersion: string, kind: string): boolean {
-  return isCustom(apiVersion, kind) && !HARMLESS.test(groupOf(apiVersion)) && !ORDERS.test(kind);
+  // other kinds of VictoriaMetrics store its data
+  const isSetting = groupOf(apiVersion) === 'operator.victoriametrics.com' && /(?:Rule|Scrape|Probe)$/.test(kind);
+  return isCustom(apiVersion, kind) && !HARMLESS.test(groupOf(apiVersion)) && !ORDERS.test(kind) && !isSetting;
 }

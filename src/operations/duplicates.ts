@@ -101,8 +101,8 @@ export async function findDuplicates(input: DuplicatesInput, access: ManifestAcc
   const changes = await compareScans(before, scan, surroundingsOf(input, scan), duplicates);
   const were = (await explained(before, input)).duplicates;
   const named = withNewNamed(were);
-  const stopped = new Set(duplicates.map(({ stops }) => stops));
-  const freed = were.flatMap(({ stops }) => (stops === undefined || stopped.has(stops) ? [] : stops));
+  const stopped = new Set(duplicates.flatMap(({ stops }) => stops));
+  const freed = were.flatMap(({ stops }) => stops.filter((owner) => !stopped.has(owner)));
   const old = new Set(
     before.unreadable.filter((one) => one.reason !== NOTHING).map(({ file, reason }) => `${file}\0${reason}`),
   );
@@ -115,7 +115,7 @@ export async function findDuplicates(input: DuplicatesInput, access: ManifestAcc
     changes: {
       ...changes,
       mended: [...new Set([...changes.mended, ...freed])],
-      stopped: [...stopped].flatMap((one) => one ?? []),
+      stopped: [...stopped],
       since: range.from,
       fork: await access.forkOf(range.from, range.to ?? 'HEAD', paths),
     },

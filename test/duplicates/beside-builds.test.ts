@@ -96,3 +96,27 @@ it('a namespace on a kind that has none is no difference', async () => {
     .join('---\n');
   expect((await reportOf({}, { paths: ['-'], stdin })).duplicates).toMatchObject([{ nature: 'copy', differences: [] }]);
 });
+
+it('each owner of a kustomization that held an object twice is told of when that is mended', async () => {
+  const mended = {
+    'clusters/east/all.yaml': [flux('flux-system', './clusters/east'), flux('east', './apps/platform')].join('---\n'),
+    'clusters/west/all.yaml': [flux('flux-system', './clusters/west'), flux('west', './apps/platform')].join('---\n'),
+    // nobody deploys this one
+    'apps/kustomization.yaml': 'resources: [platform]\n',
+    'apps/platform/kustomization.yaml': 'resources: [a.yaml]\n',
+    'apps/platform/a.yaml': manifest('v1', 'ConfigMap', 'a', 'shop'),
+  };
+  const twice = {
+    'apps/platform/kustomization.yaml': 'resources: [a.yaml, b.yaml]\n',
+    'apps/platform/b.yaml': mended['apps/platform/a.yaml'],
+  };
+  const { changes } = await changeOf({ ...mended, ...twice }, mended);
+  expect(changes?.mended.toSorted()).toEqual(['Kustomization flux-system/east', 'Kustomization flux-system/west']);
+});
+
+it('an entry of Backstage is no object', async () => {
+  const entry = manifest('backstage.io/v1alpha1', 'Component', 'web', 'shop');
+  expect(await reportOf({ 'a/catalog-info.yaml': entry, 'a/a.yaml': manifest('v1', 'ConfigMap', 'a') })).toMatchObject({
+    objects: 1,
+  });
+});
