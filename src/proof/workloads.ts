@@ -256,13 +256,13 @@ function staleFinding(
   return undefined;
 }
 
-/** Its data is back, and nobody uses it. Whether that is meant, the manifests do not tell: they may be an export of that moment. */
+/** Its data is back, and nobody uses it. Whether that is meant, nothing tells: a manifest that says 0 may be an export of that moment. */
 function asleepFinding({ label }: Workload): Finding {
   const [kind = '', place = ''] = label.split(' ');
   const [namespace = '', name = ''] = place.split('/');
   return {
     state: 'unseen',
-    text: `${label} has claims with data, and 0 replicas, as its manifest says. Is that right?`,
+    text: `${label} has claims with data, and 0 replicas. If somebody has stopped it for the recovery, start it again`,
     look: `kubectl get ${kind.toLowerCase()} -n ${namespace} ${name}`,
   };
 }

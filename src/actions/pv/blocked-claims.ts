@@ -5,6 +5,7 @@ import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import { SAY_IMPACT } from '../next.ts';
+import { renamedSetLines } from './earlier-names.ts';
 import { unblockLines } from './unblock.ts';
 
 /**
@@ -62,10 +63,13 @@ export function blocked(found: readonly Match[], volumes: readonly PvFacts[], si
     guards,
     // only another choice ends this, so the plan says it before anything is stopped
     ...(problems.some(([, code]) => code === 'two-claims') && { lasting: true }),
-    next: nextLines(
-      isTimeless ? [SAY_IMPACT] : [],
-      contested.map((match) => unblockLines(match, volumes, situation)),
-    ),
+    next: [
+      ...renamedSetLines(contested),
+      ...nextLines(
+        isTimeless ? [SAY_IMPACT] : [],
+        contested.map((match) => unblockLines(match, volumes, situation)),
+      ),
+    ],
     because: `${first}${more > 0 ? ` (and ${more} more)` : ''}`,
     evidence: [
       { title: 'What speaks against it', columns: ['claim', 'code', 'finding'], rows: problems },

@@ -8,6 +8,7 @@ import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
 import { retainAllLine, retainLine, showLine, snapshotsLine, snapshotsOf } from '../next.ts';
+import { renamedLines } from './earlier-names.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
 const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> = {
@@ -115,16 +116,6 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     `if it is the guard of drctl: kubectl label pvc -n ${claim.namespace} ${claim.name} ${UNGUARD}`,
   ],
 };
-
-/** Upgrades of charts and operators give claims other names: the data is on the volume of the earlier one. */
-function renamedLines({ claim, unasked }: Match): string[] {
-  return unasked
-    .slice(0, 2)
-    .map(
-      (pv) =>
-        `if it was called ${pv.claim?.name ?? ''} before, whose old volume ${pv.phase === 'Bound' ? 'is there' : 'waits'}: --choose ${claim.namespace}/${claim.name}=${pv.name}`,
-    );
-}
 
 /** Somebody has taken their `claimRef` off, to make them available again. */
 function freeLines({ claim, free }: Match): string[] {

@@ -63,6 +63,9 @@ export function waitingText({ volumes, strayed = [], cloud }: Survey, databases:
   if (names.length === 0 && bare.length > 0) return `the tags of disks name ${someOf(bare)}: ${ADD_MANIFESTS}`;
   if (names.length === 0)
     return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
+  const [database] = databases;
+  if (database && !names.some((name) => isOfDatabase(name, databases)))
+    return `volumes wait for ${someOf(names.toSorted())}, and ${database.kind} ${database.metadata.name} uses no claims of such names. If it had another name, give it that name back in the manifests. Or say which of its claims gets which volume: --choose NAMESPACE/CLAIM=VOLUME`;
   // of two volumes for one claim, a command that is copied must not choose one
   if (names.length < waiting.length || names.length > CHOICES)
     return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;

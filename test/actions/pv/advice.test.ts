@@ -24,6 +24,21 @@ it('keeps the disks of the other members before it says to stop the set of a cla
   expect(advice).toMatch(/first keep all disks of shop.*pv-1[\s\S]*stop what uses the claim/);
 });
 
+it('offers the members of a renamed set their own disks, in one command', async () => {
+  const old = [2, 1, 0].map((at) =>
+    pvObject({ name: `pv-${9 - at}`, claim: `shop/data-db-${at}`, handle: `vol-${at}` }),
+  );
+  const volumes = [0, 1, 2].map((at) => ec2VolumeFor(`vol-${at}`, `data-db-${at}`));
+  const advice = await adviceIn(
+    { objects: [nodeObject(), ...old], volumes },
+    [0, 1, 2].map((at) => `data-eu-${at}`),
+  );
+  expect(advice.split('\n')[0]).toContain(
+    '--choose shop/data-eu-0=pv-9 --choose shop/data-eu-1=pv-8 --choose shop/data-eu-2=pv-7',
+  );
+  expect(advice).not.toMatch(/data-eu-0=pv-[78]/);
+});
+
 it('says how to correct the place that a volume of another driver asks for', async () => {
   const local = pvObject({ driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' });
   expect(await adviceIn({ objects: [nodeObject(), local] })).toContain('kubectl replace --force -f pv-0.yaml');

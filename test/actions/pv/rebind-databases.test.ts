@@ -313,3 +313,9 @@ it.each([
   });
   expect(planned.effect).toBe(effect);
 });
+
+it('does not offer claims under the old name of a database, which its operator would not use', async () => {
+  const text = blockedBecause(await plan(CLUSTER, ['earlier-1']));
+  expect(text).toContain('Cluster orders uses no claims of such names');
+  expect(text).not.toContain('--choose shop/earlier-1');
+});

@@ -1,0 +1,61 @@
+import type { Match } from '../../inventory/match.ts';
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
+
+/** Upgrades of charts and operators give claims other names: the data is on the volume of the earlier one. These lines offer it. */
+const SHOWN = 2;
+/** More claims make the command too long to read. */
+const AT_ONCE = 12;
+
+/** For one claim, the likeliest first. */
+export function renamedLines(match: Match): string[] {
+  const earlier = earlierOf(match);
+  const lines = earlier
+    .slice(0, SHOWN)
+    .map(
+      (pv) =>
+        `if it was called ${pv.claim?.name ?? ''} before, whose old volume ${pv.phase === 'Bound' ? 'is there' : 'waits'}: ${choiceOf(match, pv)}`,
+    );
+  const more = earlier.length - SHOWN;
+  return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
+}
+
+/** One command for all members of a set that has another name now. None unless each has just one old volume with its own number. */
+export function renamedSetLines(matches: readonly Match[]): string[] {
+  const pairs = matches.flatMap((match) => {
+    const [pv, ...others] = earlierOf(match);
+    const isOpen = match.problems[0]?.code === 'no-volume' && match.candidates.length === 0;
+    return isOpen && pv && others.length === 0 && isSameMember(match, pv) ? [{ match, pv }] : [];
+  });
+  const [first] = pairs;
+  const isWhole = new Set(pairs.map(({ pv }) => pv)).size === matches.length;
+  if (!first || !isWhole || pairs.length < 2 || pairs.length > AT_ONCE) return [];
+  if (new Set(pairs.map(({ pv }) => pv.claim?.name.replace(ORDINAL, ''))).size > 1) return [];
+  const choices = pairs.map(({ match, pv }) => choiceOf(match, pv)).join(' ');
+  return [
+    `if ${first.match.claim.name} was called ${first.pv.claim?.name ?? ''} before, and the others likewise: ${choices}`,
+  ];
+}
+
+const ORDINAL = /-\d+$/;
+
+/** The disk of another member has that member's data. So where some have the number of this one, only those count. */
+function earlierOf(match: Match): PvFacts[] {
+  const own = match.unasked.filter((pv) => isSameMember(match, pv));
+  const alike = (pv: PvFacts): number => commonStart(match.claim.name, pv.claim?.name ?? '');
+  return (own.length > 0 ? own : match.unasked).toSorted((a, b) => alike(b) - alike(a));
+}
+
+function isSameMember({ claim }: Match, pv: PvFacts): boolean {
+  const ordinal = ORDINAL.exec(claim.name)?.[0];
+  return ordinal !== undefined && pv.claim?.name.endsWith(ordinal) === true;
+}
+
+function commonStart(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return length;
+}
+
+function choiceOf({ claim }: Match, pv: PvFacts): string {
+  return `--choose ${claim.namespace}/${claim.name}=${pv.name}`;
+}
