@@ -133,8 +133,9 @@ function withoutNamespace(members: readonly Member[], open: readonly Member[], v
   ];
 }
 
+/** All templates of a chart go to the namespace of its release, in whatever folder they lie. */
 function folderOf({ manifest }: Member): string {
-  return isArgoObject(manifest) ? '' : (manifest.owner?.label ?? dirname(manifest.file));
+  return isArgoObject(manifest) ? '' : (manifest.owner?.label ?? manifest.unrendered?.folder ?? dirname(manifest.file));
 }
 
 function collisionOf(

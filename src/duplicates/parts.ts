@@ -1,7 +1,7 @@
 import { dirname, join, normalize } from 'node:path/posix';
 import type { Link, NotRead, Repository } from '../ports/manifest-files.ts';
 import { artifactTops } from './artifact-tops.ts';
-import { componentsOf, type Deployment } from './deployments.ts';
+import { componentsOf, labelOf, type Deployment } from './deployments.ts';
 import type { ParameterFile } from './generators.ts';
 import { homeFolder, isArgoObject } from './identity.ts';
 import { patchSourcesOf, type Kustomization, type PatchSource } from './kustomization.ts';
@@ -82,7 +82,13 @@ export function partsOf({
     if (known) return known;
     const matching = (pattern: string): string[] => layout.find(pattern).map((folder) => inRepository(folder, pattern));
     const { objects, notSeen: reason } = madeBy(one, { folders: matching, files: parameterFiles });
-    if (reason !== undefined) notSeen.set(`${one.file}\0${reason}`, { file: one.file, line: one.line, reason });
+    // a set is read as it is written, and again with the namespace that it gets
+    if (reason !== undefined)
+      notSeen.set([one.file, one.line, reason.replace(labelOf(one), '')].join('\0'), {
+        file: one.file,
+        line: one.line,
+        reason,
+      });
     const all = [one, ...objects.flatMap(withMade)];
     made.set(one, all);
     return all;

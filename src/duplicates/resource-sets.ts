@@ -26,13 +26,13 @@ export function resourcesOf(set: Manifest): MadeResources {
   const inputs = Array.isArray(spec['inputs']) ? spec['inputs'].filter(isJsonObject) : [];
   const filled = written.flatMap((one) => (inputs.length === 0 ? [one] : inputs.map((each) => filledWith(one, each))));
   const all = [...new Map(filled.map((one) => [JSON.stringify(one), one as JsonObject]))];
-  const open = all.filter(([text]) => text.includes('<<')).map(([, one]) => nameOf(one));
+  const open = all.filter(([, one]) => isUnknown(one)).map(([, one]) => nameOf(one));
   const { file, root } = set;
   const common = mapOf(spec['commonMetadata']);
   const guards = (['annotations', 'labels'] as const).flatMap((field) => marking(field, common[field]));
-  const resources = all.flatMap(([text, value], index) => {
+  const resources = all.flatMap(([, value], index) => {
     const ordinal = -1 - index - set.ordinal * 100_000;
-    const one = text.includes('<<') ? undefined : manifestOf({ value, line: set.line, ordinal }, { file, root });
+    const one = isUnknown(value) ? undefined : manifestOf({ value, line: set.line, ordinal }, { file, root });
     return one
       ? [guards.reduce<Manifest>((made, guard) => guard(made) ?? made, { ...one, made: value, madeBy: labelOf(set) })]
       : [];
@@ -44,6 +44,13 @@ export function resourcesOf(set: Manifest): MadeResources {
       notSeen: `${labelOf(set)} makes objects of templates that are not filled in: ${listed(names)}`,
     }),
   };
+}
+
+/** Which object it is, or what it deploys, is not known. An expression in the rest of another object changes neither. */
+function isUnknown(object: JsonObject): boolean {
+  const { apiVersion = '', kind = '', metadata = null } = object;
+  const mayDeploy = /fluxcd\.|argoproj\./.test(JSON.stringify(apiVersion));
+  return JSON.stringify(mayDeploy ? object : [apiVersion, kind, metadata]).includes('<<');
 }
 
 /** ResourceSets of which drctl cannot compute all objects, before or after a change. */

@@ -120,3 +120,30 @@ it('an entry of Backstage is no object', async () => {
     objects: 1,
   });
 });
+
+it('templates of one chart meet, in whatever folder they lie', async () => {
+  const chart = {
+    'gate/Chart.yaml': 'apiVersion: v2\nname: gate\nversion: 1.0.0\n',
+    'gate/templates/policy.yaml': manifest('v1', 'ConfigMap', 'policy'),
+    'gate/templates/more/policy.yaml': manifest('v1', 'ConfigMap', 'policy', undefined, 'b'),
+  };
+  expect(await certaintiesOf(chart)).toEqual(['duplicate']);
+});
+
+it('a claim that moves into a ResourceSet has another owner, also with a function in its spec', async () => {
+  const root = { 'cluster/data.yaml': flux('data', 'data') };
+  const set = `apiVersion: fluxcd.controlplane.io/v1
+kind: ResourceSet
+metadata: {name: claims, namespace: shop}
+spec:
+  inputs: [{name: orders}]
+  resources:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: << inputs.name >>, namespace: shop}
+      spec: {storageClassName: << dig "class" "gp3" inputs >>}
+`;
+  const before = { ...root, 'data/claim.yaml': manifest('v1', 'PersistentVolumeClaim', 'orders', 'shop') };
+  const { changes } = await changeOf(before, { ...root, 'data/set.yaml': set });
+  expect(changes?.handedOver.map(({ manifest: { name } }) => name)).toEqual(['orders']);
+});
