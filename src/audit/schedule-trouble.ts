@@ -2,6 +2,7 @@ import { withVeleroNamespace } from '../actions/velero/commands.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../inventory/fields.ts';
+import { counted } from '../model/counted.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { isJsonObject } from '../model/json.ts';
 import { commandLine } from '../model/quote.ts';
@@ -31,7 +32,7 @@ export function whyNone(
   if (velero && numberAt(velero.object, 'spec', 'replicas') === 0)
     return {
       text: 'Velero has no pod',
-      fix: edit(velero, 'scale', ['--replicas=1'], 'replicas: 1'),
+      fix: startOfVelero(velero, view),
     };
   if (phaseOf(schedule.object) === 'FailedValidation')
     return {
@@ -69,6 +70,18 @@ export function whyNone(
     text: `the last ${IN_A_ROW} ended as ${[...new Set(ended.map(({ object }) => phaseOf(object)))].join(' and ')}`,
     fix: [withVeleroNamespace(`see why: velero backup describe ${last.object.metadata.name} --details`, namespace)],
   };
+}
+
+/** A Velero that starts deletes each backup that has expired meanwhile, unless its storage location is read-only (velero pkg/controller/gc_controller.go). */
+function startOfVelero(velero: Thing, view: ClusterView): string[] {
+  const expired = view
+    .ofKind('velero.io', 'Backup')
+    .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') < view.now + DAY);
+  if (expired.length === 0) return edit(velero, 'scale', ['--replicas=1'], 'replicas: 1');
+  return [
+    `do not start Velero yet: it would delete ${counted(expired.length, 'backup')} whose time is over, or nearly, before it has made a new one`,
+    'first set accessMode: ReadOnly on their storage location. Then start Velero, and make a backup into another location',
+  ];
 }
 
 /** Velero refuses a backup to a location that is not there, or is read-only (velero pkg/controller/backup_controller.go). */

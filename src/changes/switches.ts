@@ -36,8 +36,8 @@ const RULES: readonly Rule[] = [
   {
     name: 'replicas',
     path: ['spec', 'replicas'],
-    mind: 'fewer members of a StatefulSet may delete claims with their data: `drctl undo` looks first',
-    minds: (before, after, { kind }) => kind === 'StatefulSet' && Number(before) < Number(after),
+    mind: 'fewer pods can take claims along, and a controller that starts again can delete data: `drctl undo` looks first',
+    needsUndo: true,
     off: (after, { name }) => (after === 0 ? name : undefined),
     takeBack: kubectlScale,
   },
@@ -75,14 +75,13 @@ const RULES: readonly Rule[] = [
   {
     name: 'sync windows',
     path: ['spec', 'syncWindows'],
-    mind: 'Argo CD will sync, and prune, by itself again',
-    minds: (before) => before !== null,
+    mind: 'Argo CD can sync, and prune, by itself again',
     needsUndo: true,
   },
 ];
 
 const STOPPED =
-  'it starts, and may work on new, empty volumes. First see that "drctl volumes" shows each claim on the volume with its data';
+  'it starts, and may work on new, empty volumes. First see that "drctl volumes" shows each claim on the volume with its data. If it is a part of Argo CD, Flux or Velero, it also goes on deleting';
 
 /** What any write to fields of a Kubernetes object leaves behind. An object that is made as a whole is not switched. */
 export function fieldTraces(change: Change): Traces {
@@ -95,7 +94,9 @@ export function fieldTraces(change: Change): Traces {
   const keys = notes.map(({ path }) => path.at(-1) ?? '');
   // members are started by scaling: an undo of their step would also take back what it did to claims
   if (keys.includes(HOLD_NOTES.members))
-    return { switches: switches.map((one) => (one.after === 0 ? { ...one, mind: STOPPED } : one)) };
+    return {
+      switches: switches.map(({ needsUndo: _, ...one }) => (one.after === 0 ? { ...one, mind: STOPPED } : one)),
+    };
   const isHeld = keys.some(isHoldNote);
   if (!isHeld) return { switches: [...switches, ...notes] };
   // without its notes nobody could give back what was stopped: `drctl undo` takes them away with it

@@ -49,3 +49,14 @@ describe.each(EDITS)('before kubectl %s', (command, object, inGit, others) => {
     expect(await lineBefore(object)).toContain('has a manifest, the next deployment undoes');
   });
 });
+
+it('prints no command that starts a Velero whose backups have expired', async () => {
+  const velero = make('apps/v1 Deployment velero/velero', { spec: { replicas: 0 } });
+  const last = make('velero.io/v1 Backup velero/last', {
+    status: { phase: 'Completed', expiration: '2020-01-01T00:00:00Z' },
+  });
+  const { weaknesses } = await audit(stillWorld({ objects: [schedule, velero, last] }));
+  const fix = weaknesses.find(({ id }) => id === 'backups velero/nightly')?.fix.join();
+  expect(fix).toMatch(/would delete 1 backup.*ReadOnly/);
+  expect(fix).not.toContain('kubectl');
+});

@@ -92,7 +92,7 @@ describe('leftovers', () => {
     expect(one).toMatchObject({
       object: 'StatefulSet shop/kafka',
       what: 'replicas was set to 1, from 3',
-      takeBack: 'kubectl scale -n shop statefulset.apps kafka --replicas=3',
+      takeBack: 'drctl undo r-1 up',
     });
   });
 
@@ -231,9 +231,19 @@ describe('leftovers', () => {
   });
 
   it('quote what a shell would read otherwise', () => {
-    const odd = scale(`x'; rm -rf /`, 1, 0);
-    expect(left(sent('a', odd), came('a', odd))[0]?.takeBack).toBe(
-      String.raw`kubectl scale -n shop statefulset.apps 'x'\''; rm -rf /' --replicas=1`,
+    const odd = { ...pv, object: { ...pv.object, name: `x'; rm -rf /` } };
+    expect(left(sent('a', odd), came('a', odd))[0]?.takeBack).toContain(
+      String.raw`persistentvolume 'x'\''; rm -rf /' `,
     );
+  });
+
+  it.each([
+    ['a controller that was stopped', scale('controller', 1, 0)],
+    [
+      'the first deny window of a project',
+      { ...pv, before: { spec: { syncWindows: null } }, after: { spec: { syncWindows: [{ kind: 'deny' }] } } },
+    ],
+  ])('have no command that switches on %s: drctl undo looks first', (_what, change) => {
+    expect(left(sent('a', change), came('a', change))[0]?.takeBack).toBe('drctl undo r-1 a');
   });
 });

@@ -10,7 +10,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { SAY_IMPACT } from '../next.ts';
+import { retainAllLine, SAY_IMPACT } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import { expectedClaimsOf } from './expected-claims.ts';
@@ -121,7 +121,7 @@ function asideOf(judged: readonly Judged[]): Aside[] {
 function plan(given: Input, { survey, workloads, snapshots }: Seen, situation: Situation): Planned {
   const judged = judgedOf(given, survey, situation);
   const refusals = judged.flatMap((one) => refusalsOf(one, workloads));
-  if (refusals.length > 0) return blocked(refusals, judged, nextOf(judged, { survey, workloads }, situation));
+  if (refusals.length > 0) return blocked(refusals, judged, nextOf(judged, workloads, situation));
   const aside = asideOf(judged);
   if (aside.length === 0) {
     const restored = judged.filter(({ verdict }) => verdict.is === 'restored').length;
@@ -201,20 +201,18 @@ function blocked(refusals: readonly string[][], judged: readonly Judged[], next:
   };
 }
 
-function nextOf(
-  judged: readonly Judged[],
-  { survey, workloads }: Omit<Seen, 'snapshots'>,
-  situation: Situation,
-): readonly string[] {
+function nextOf(judged: readonly Judged[], workloads: Workloads, situation: Situation): readonly string[] {
   if (judged.some(({ verdict }) => verdict.is === 'refused' && verdict.because === NO_IMPACT)) return [SAY_IMPACT];
+  const namespace = judged[0]?.match.claim.namespace ?? '';
   // a disk that was restored can vanish: EC2 deletes one that it may not decrypt
   const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');
-  if (gone) return unblockLines(gone.match, survey.volumes, situation);
-  const stops = asideOf(judged).flatMap(({ match }) =>
-    obstaclesTo(match.claim, workloads).flatMap(({ next }) => next ?? []),
-  );
-  if (stops.length > 0) return [...new Set(stops)];
-  return [`see what each disk is: drctl volumes --namespace ${judged[0]?.match.claim.namespace ?? ''}`];
+  const lines = gone
+    ? unblockLines(gone.match, [], situation)
+    : asideOf(judged).flatMap(({ match }) => obstaclesTo(match.claim, workloads).flatMap(({ next }) => next ?? []));
+  if (lines.length === 0) return [`see what each disk is: drctl volumes --namespace ${namespace}`];
+  // this step has not read the other claims, and what is stopped may be all that keeps one of them
+  const keep = `first keep all disks of ${namespace}, or they can be deleted too: ${retainAllLine(namespace)}`;
+  return [keep, ...new Set(lines)];
 }
 
 function tableOf(judged: readonly Judged[]) {

@@ -282,7 +282,9 @@ describe('pv/set-aside: the way on', () => {
   };
 
   it('takes a claim by name, once a person has stopped what is no StatefulSet', async () => {
-    expect(await nextOf({ objects: [newPv(), claim(), podObject()] })).toMatch(/kubectl -n shop/);
+    expect(await nextOf({ objects: [newPv(), claim(), podObject()] })).toMatch(
+      /^first keep all disks[\s\S]*kubectl -n shop/,
+    );
     const planned = await plan({ objects: [newPv(), claim()] }, { impactAt }, named);
     expect(labels(changesIn(planned))).toContain('kube/delete PersistentVolumeClaim data-kafka-0');
   });
