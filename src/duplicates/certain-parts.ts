@@ -1,7 +1,8 @@
 import { folderOf } from './alike.ts';
-import type { WhyApart } from './apart.ts';
+import { isKeptToRead, type WhyApart } from './apart.ts';
 import type { Collision } from './find.ts';
 import { isRefused } from './loss.ts';
+import { isManaged } from './managed.ts';
 
 /**
  * That one manifest may be for another cluster says nothing of two others that stand together. Gives those of each such place where they
@@ -9,6 +10,10 @@ import { isRefused } from './loss.ts';
  */
 export function certainParts(collision: Collision, whyApart: WhyApart): Collision[] {
   const { manifests } = collision;
+  // a copy among tests or examples that nobody deploys adds nothing to two that are deployed
+  const applied = manifests.filter(({ owner, file }) => isManaged(owner) || !isKeptToRead(file));
+  if (applied.length < manifests.length && applied.filter(({ owner }) => isManaged(owner)).length > 1)
+    return certainParts({ ...collision, manifests: applied }, whyApart);
   if (manifests.length < 3 || whyApart(collision) === undefined) return [collision];
   const parts = [...Map.groupBy(manifests, (one) => one.owner?.label ?? folderOf(one)).values()]
     .filter(({ length }) => length > 1 && length < manifests.length)

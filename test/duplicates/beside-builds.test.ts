@@ -147,3 +147,14 @@ spec:
   const { changes } = await changeOf(before, { ...root, 'data/set.yaml': set });
   expect(changes?.handedOver.map(({ manifest: { name } }) => name)).toEqual(['orders']);
 });
+
+it('a copy among tests does not make two equal ones that are deployed differ', async () => {
+  const shared = manifest('v1', 'ConfigMap', 'shared', 'web');
+  const files = {
+    'cluster/all.yaml': [flux('blog', 'blog', false), flux('shop', 'shop', false)].join('---\n'),
+    'blog/a.yaml': shared,
+    'shop/a.yaml': shared,
+    'tests/a.yaml': manifest('v1', 'ConfigMap', 'shared', 'web', 'b'),
+  };
+  expect(await certaintiesOf(files)).toEqual(['possible']);
+});
