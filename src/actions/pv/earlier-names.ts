@@ -1,12 +1,11 @@
 import type { Match } from '../../inventory/match.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 
-/** Upgrades of charts and operators give claims other names: the data is on the volume of the earlier one. These lines offer it. */
 const SHOWN = 2;
 /** More claims make the command too long to read. */
 const AT_ONCE = 12;
 
-/** For one claim, the likeliest first. */
+/** Upgrades of charts and operators give claims other names: the data is on the volume of the earlier one. The likeliest comes first. */
 export function renamedLines(match: Match): string[] {
   const earlier = earlierOf(match);
   const lines = earlier

@@ -64,7 +64,7 @@ function withSiblings(names: readonly string[], database: KubeObject, operator: 
   const own = names.filter((name) => operator?.marksOf(database, name));
   const siblings = own.flatMap((name) => adoption?.claimsOf(database, adoption.memberOf(name)) ?? []);
   // a member without a volume would start empty, and nobody would have said so
-  const members = own.length === 0 ? [] : (operator?.claimsOf?.(database) ?? []);
+  const members = own.length === 0 ? [] : (operator?.allClaimsOf?.(database) ?? []);
   return [...new Set([...own, ...siblings, ...members])].toSorted();
 }
 

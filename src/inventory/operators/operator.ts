@@ -19,7 +19,7 @@ export interface Operator {
   /** What the operator looks for on this claim of the database. Undefined: the claim is not of this database. */
   readonly marksOf: (database: KubeObject, claim: string) => ClaimMarks | undefined;
   /** The claims of all members that the database asks for. Absent: its manifest does not tell their names. */
-  readonly claimsOf?: (database: KubeObject) => readonly string[];
+  readonly allClaimsOf?: (database: KubeObject) => readonly string[];
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */
   readonly storageOf?: (database: KubeObject, claim: string) => Storage | undefined;
   /** Why only a person can make this database over its old volumes, and how. Absent, or undefined: drctl can. */

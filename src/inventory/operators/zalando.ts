@@ -14,6 +14,6 @@ export const zalando: Operator = {
   resource: 'postgresqls',
   pause: { field: 'acid.zalan.do/controller', value: 'paused-by-drctl' },
   marksOf: byName((name) => `pgdata-${name}-`),
-  claimsOf: (database) =>
+  allClaimsOf: (database) =>
     numbered(`pgdata-${database.metadata.name}-`, numberAt(database, 'spec', 'numberOfInstances')),
 };

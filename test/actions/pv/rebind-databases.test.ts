@@ -319,3 +319,9 @@ it('does not offer claims under the old name of a database, which its operator w
   expect(text).toContain('Cluster orders uses no claims of such names');
   expect(text).not.toContain('--choose shop/earlier-1');
 });
+
+it('a namespace without claims needs no cloud', async () => {
+  const files = [{ path: '/runbooks/m/all.yaml', text: 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n' }];
+  const planned = await planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, { files, noCloud: true });
+  expect(planned.effect).toBe('satisfied');
+});
