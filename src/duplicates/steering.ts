@@ -3,7 +3,7 @@ import { mapOf, mapsAt, textOf } from './spelled.ts';
 
 /** The fields that say where a deployer reads and deploys, as a path of kustomize has them: with dots or with slashes. */
 const PLACE =
-  /\bspec[./](?:template[./]spec[./])?(?:destination|source[./]path|sources[./](?:[^./\s]+[./])?path|path|targetNamespace|releaseName|storageNamespace)\b/;
+  /\bspec[./](?:template[./]spec[./])?(?:destination|source[./](?:path|repoURL)|sources[./](?:[^./\s]+[./])?(?:path|repoURL)|path|targetNamespace|releaseName|storageNamespace)\b/;
 
 /** Whether the text of a configuration, a transformer or a patch names such a field. */
 export function namesPlace(text: string): boolean {

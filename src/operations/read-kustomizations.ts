@@ -139,7 +139,7 @@ async function readOne(file: ManifestFile, from: ManifestFiles): Promise<Kustomi
   ];
   const unapplied = [...new Set(steering.flatMap(({ by }) => by ?? []))].map(
     (by) =>
-      `its ${by} set a path or destination of a deployer. drctl does not apply that, and takes what the manifest says`,
+      `its ${by} set a path, repository or destination of a deployer. drctl does not apply that, and takes what the manifest says`,
   );
   return {
     ...one,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { changeOf, flux, manifest, reportOf, type Files } from './folder.ts';
+import { application, changeOf, flux, manifest, reportOf, type Files } from './folder.ts';
 
 /** What lies in the repository of a program beside its kustomizations, and what several clusters share. */
 const pod = (name: string, account: string): string =>
@@ -157,4 +157,16 @@ it('a copy among tests does not make two equal ones that are deployed differ', a
     'tests/a.yaml': manifest('v1', 'ConfigMap', 'shared', 'web', 'b'),
   };
   expect(await certaintiesOf(files)).toEqual(['possible']);
+});
+
+it('a kustomization whose replacements set a repoURL is named', async () => {
+  const { notSeen } = await reportOf({
+    'argo/kustomization.yaml': `resources: [a.yaml]
+replacements:
+- source: {kind: ConfigMap, name: place, fieldPath: data.url}
+  targets: [{select: {kind: Application}, fieldPaths: [spec.source.repoURL]}]
+`,
+    'argo/a.yaml': application('shop', 'shop'),
+  });
+  expect(notSeen.find(({ file }) => file === 'argo/kustomization.yaml')?.reason).toContain('repository');
 });
