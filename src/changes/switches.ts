@@ -93,10 +93,7 @@ export function fieldTraces(change: Change): Traces {
   const notes = notesOf(change).flatMap((rule) => switchBy(rule, change));
   const keys = notes.map(({ path }) => path.at(-1) ?? '');
   // members are started by scaling: an undo of their step would also take back what it did to claims
-  if (keys.includes(HOLD_NOTES.members))
-    return {
-      switches: switches.map(({ needsUndo: _, ...one }) => (one.after === 0 ? { ...one, mind: STOPPED } : one)),
-    };
+  if (keys.includes(HOLD_NOTES.members)) return { switches: switches.map(byScaling) };
   const isHeld = keys.some(isHoldNote);
   if (!isHeld) return { switches: [...switches, ...notes] };
   // without its notes nobody could give back what was stopped: `drctl undo` takes them away with it
@@ -104,6 +101,11 @@ export function fieldTraces(change: Change): Traces {
   // other notes are written and taken off along with it
   const others = switches.length > 0 ? notes.filter(({ path }) => !isHoldNote(path.at(-1) ?? '')) : [];
   return { switches: [...held, ...others] };
+}
+
+function byScaling(members: Switch): Switch {
+  const { needsUndo: _, ...one } = members;
+  return one.after === 0 ? { ...one, mind: STOPPED } : one;
 }
 
 function switchBy(rule: Rule, { object, before, after }: Change): Switch[] {
