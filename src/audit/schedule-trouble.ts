@@ -79,7 +79,7 @@ function startOfVelero(velero: Thing, view: ClusterView): string[] {
     .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') < view.now + DAY);
   if (expired.length === 0) return edit(velero, 'scale', ['--replicas=1'], 'replicas: 1');
   return [
-    `do not start Velero yet: it would delete ${counted(expired.length, 'backup')} whose time is over, or nearly, before it has made a new one`,
+    `do not start Velero yet: it would delete ${counted(expired.length, 'backup')} at once, or within a day. Velero deletes each backup that has expired`,
     'first set accessMode: ReadOnly on their storage location. Then start Velero, and make a backup into another location',
   ];
 }

@@ -81,7 +81,7 @@ const RULES: readonly Rule[] = [
 ];
 
 const STOPPED =
-  'it starts, and may work on new, empty volumes. First see that "drctl volumes" shows each claim on the volume with its data. If it is a part of Argo CD, Flux or Velero, it also goes on deleting';
+  'it starts, and may work on new, empty volumes. First see that "drctl volumes" shows each claim on the volume with its data. If it is a part of Argo CD, Flux or Velero, it can also delete data again';
 
 /** What any write to fields of a Kubernetes object leaves behind. An object that is made as a whole is not switched. */
 export function fieldTraces(change: Change): Traces {

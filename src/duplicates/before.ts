@@ -34,7 +34,7 @@ export function withNewNamed(before: readonly Duplicate[]): <T extends Duplicate
     const said = [
       ...(added.length > 0 ? [`This one is old. What is new is the same for ${listed(added)}`] : []),
       ...(fresh.length > 0
-        ? [`New since then: ${listed([...new Set(fresh.map(({ owner, file }) => owner ?? file))])}`]
+        ? [`New in this change: ${listed([...new Set(fresh.map(({ owner, file }) => owner ?? file))])}`]
         : []),
     ];
     return { ...one, because: [...said, ...one.because] };

@@ -63,7 +63,7 @@ function repairsFor({ text }: Chunk): number {
   return Math.min(1000, Math.max(50, Math.floor(100_000_000 / text.length)));
 }
 
-const TOO_MANY = 'a quote is never closed, or too many quoted values go on in a line that is not indented: indent those lines'; // prettier-ignore
+const TOO_MANY = 'a quote is never closed, or many quoted values continue on lines without indentation. Close the quote, or indent those lines'; // prettier-ignore
 const NEVER_CLOSED = /^(?:unexpected end|deficient indentation)/;
 
 /** What Go's YAML, and so kubectl and kustomize, reads and this parser does not is written anew, line by line, and read again. */

@@ -46,7 +46,7 @@ export function resourcesOf(set: Manifest): MadeResources {
   };
 }
 
-/** Which object it is, or what it deploys, is not known. An expression in the rest of another object changes neither. */
+/** An expression is left in its kind or metadata, or anywhere in a deployer. Other expressions do not change which objects exist. */
 function isUnknown(object: JsonObject): boolean {
   const { apiVersion = '', kind = '', metadata = null } = object;
   const mayDeploy = /fluxcd\.|argoproj\./.test(JSON.stringify(apiVersion));

@@ -3,8 +3,8 @@ import { isManaged } from './managed.ts';
 import type { Manifest, Unrendered } from './manifest.ts';
 
 /**
- * An Application that a person applies to begin with, and the one that its chart then makes of the same name, for the same chart: it deploys
- * itself from then on. As a sentence; undefined for any other pair. `piped` is the file name of what was rendered.
+ * A person applies the first Application by hand. Its chart then makes the same Application, which deploys itself from then on.
+ * Gives a sentence for such a pair, and undefined for any other. `piped` is the file name of the rendered chart.
  */
 export function whySeed(
   manifests: readonly Manifest[],
@@ -15,5 +15,7 @@ export function whySeed(
   if (manifests.length !== 2 || others.length > 0 || seed?.kind !== 'Application' || isManaged(seed.owner))
     return undefined;
   const chart = charts.find(({ folder }) => manifests.every((one) => installedAmong([one])(folder)));
-  return chart && `${seed.file} may only begin what the chart ${chart.folder} then deploys itself`;
+  return (
+    chart && `A person may apply ${seed.file} only once. After that, the chart ${chart.folder} deploys this Application`
+  );
 }

@@ -248,7 +248,7 @@ export async function clusterNames(
   return { ...clusterNamesOf(eksArn, made), ...(lost && { lost }) };
 }
 
-/** EC2 is still making it, or has given up. One that EC2 may not decrypt is deleted after a while (EC2 API, `VolumeState`). */
+/** EC2 is still making it, or has given up. Without the right to its KMS key, EC2 deletes it after a while (velero#3145). */
 export function isUnfinished({ state }: CloudVolume): boolean {
   return state === 'creating' || state === 'error';
 }

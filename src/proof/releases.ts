@@ -49,7 +49,10 @@ async function outdated(release: KubeObject, namespace: string, kube: KubeReader
       ? `${gone.join(', ')} of it is not there`
       : `it was installed before namespace ${namespace} was made again, and no workload of it is there`;
   const isSuspended = fieldOf(release, 'spec', 'suspend') === true;
-  const resume = isSuspended ? `flux resume helmrelease ${name} -n ${home}; ` : '';
-  const text = `HelmRelease ${home}/${name} says Ready, but ${why}. Once the claims are back, have Flux install it again: ${resume}flux reconcile helmrelease ${name} -n ${home} --force`;
+  // no command resumes it: nobody has looked what Flux would delete then
+  const resume = isSuspended
+    ? 'It is suspended. If drctl did that, end-protection resumes it. If not, ask who did. '
+    : '';
+  const text = `HelmRelease ${home}/${name} says Ready, but ${why}. ${resume}Once the claims are back, have Flux install it again: flux reconcile helmrelease ${name} -n ${home} --force`;
   return [{ state: gone.length > 0 ? 'bad' : 'unseen', text, ...(!isSuspended && { mayCome: true }) }];
 }

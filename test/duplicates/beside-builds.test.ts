@@ -75,7 +75,7 @@ it('a change that gives a shared object one more owner names that one', async ()
     ['auth', 'b'],
   ] as const;
   const { duplicates } = await changeOf(sharing(...two), sharing(...two, ['auth', 'c']));
-  expect(duplicates[0]?.because[0]).toBe('New since then: Kustomization flux-system/c');
+  expect(duplicates[0]?.because[0]).toBe('New in this change: Kustomization flux-system/c');
 });
 
 it('a change that shares the same file in one more namespace is new', async () => {
