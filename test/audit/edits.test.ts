@@ -60,3 +60,13 @@ it('prints no command that starts a Velero whose backups have expired', async ()
   expect(fix).toMatch(/would delete 1 backup.*ReadOnly/);
   expect(fix).not.toContain('kubectl');
 });
+
+it('names the marks of both janitors on one object, and does not say that they run', async () => {
+  const old = make('v1 Namespace old', {
+    annotations: { 'janitor/ttl': '1d' },
+    labels: { 'cleanup.kyverno.io/ttl': '1d' },
+  });
+  const [found] = (await audit(stillWorld({ objects: [old] }))).weaknesses;
+  expect(found?.text).toMatch(/kube-janitor, if that runs here.*Kyverno, if that runs here/);
+  expect(found?.fix.join()).toMatch(/kubectl annotate.*kubectl label/);
+});

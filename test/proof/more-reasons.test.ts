@@ -163,18 +163,19 @@ it.each([
 const entries = (id: string) => ({ inventory: { entries: [{ id, v: 'v1' }] } });
 const installed = (lastDeployed: string) => ({ history: [{ lastDeployed }] });
 
-it.each<[object, RegExp[]]>([
+it.each<[object, RegExp[], boolean?]>([
+  [entries('shop_web_apps_Deployment'), [/It is suspended.*ask who did.*again: flux reconcile [^;]*$/], true],
   [entries('shop_web_apps_Deployment'), [/^bad: .* says Ready, but Deployment web of it is not there.*--force$/]],
   [entries('other_web_apps_Deployment'), []],
   [entries('shop_web__Service'), []],
   [installed('2020-01-01T00:00:00Z'), [/^unseen: .* before namespace shop was made again/]],
   [installed('2099-01-01T00:00:00Z'), []],
-])('a HelmRelease that says Ready, with %j', async (status, wrong) => {
+])('a HelmRelease that says Ready, with %j', async (status, wrong, suspend = false) => {
   const release = {
     apiVersion: 'helm.toolkit.fluxcd.io/v2',
     kind: 'HelmRelease',
     metadata: { name: 'db', namespace: 'flux-system' },
-    spec: { targetNamespace: 'shop' },
+    spec: { targetNamespace: 'shop', suspend },
   };
   const place = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', creationTimestamp: AFTER } };
   const live = { ...release, status: { conditions: [{ type: 'Ready', status: 'True' }], ...status } };

@@ -50,10 +50,8 @@ export const janitors: AuditRule = {
     const running = programs
       .flatMap(([group, kind]) => view.ofKind(group, kind))
       .filter(({ object }) => isCleaner(object));
-    const marked = view.all().filter((one) => expiryOf(one) !== undefined && isData(one));
-    const labelled = view
-      .all()
-      .filter((one) => one.object.metadata.labels?.[TTL] !== undefined && isData(one) && !marked.includes(one));
+    const isMarked = (one: Thing): boolean => (expiryOf(one) ?? one.object.metadata.labels?.[TTL]) !== undefined;
+    const marked = view.all().filter((one) => isMarked(one) && isData(one));
     return [
       ...[...cleaners, ...running].map((one) =>
         weaknessOf(
@@ -62,28 +60,24 @@ export const janitors: AuditRule = {
           ['pause it before each recovery, and leave out of it what holds data'],
         ),
       ),
-      ...marked.map((one) =>
-        weaknessOf(
-          one,
-          `${nameOf(one)} is deleted by kube-janitor: ${expiryOf(one) ?? ''}.`,
-          edit(
-            one,
-            'annotate',
-            EXPIRES.map((key) => `${key}-`),
-            'remove that annotation',
-          ),
-        ),
-      ),
-      ...labelled.map((one) =>
-        weaknessOf(
-          one,
-          `${nameOf(one)} is deleted by Kyverno, if that runs here and may: ${TTL} is ${one.object.metadata.labels?.[TTL] ?? ''}.`,
-          edit(one, 'label', [`${TTL}-`], 'remove that label'),
-        ),
-      ),
+      ...marked.map(markWeakness),
     ];
   },
 };
+
+/** An object may have the marks of both programs. */
+function markWeakness(one: Thing) {
+  const [expiry, ttl] = [expiryOf(one), one.object.metadata.labels?.[TTL]];
+  const texts = [
+    ...(expiry === undefined ? [] : [`by kube-janitor, if that runs here: ${expiry}`]),
+    ...(ttl === undefined ? [] : [`by Kyverno, if that runs here and may: ${TTL} is ${ttl}`]),
+  ];
+  const removals = EXPIRES.map((key) => `${key}-`);
+  return weaknessOf(one, texts.map((text) => `${nameOf(one)} is deleted ${text}.`).join(' '), [
+    ...(expiry === undefined ? [] : edit(one, 'annotate', removals, 'remove that annotation')),
+    ...(ttl === undefined ? [] : edit(one, 'label', [`${TTL}-`], 'remove that label')),
+  ]);
+}
 
 function weaknessOf(one: Thing, text: string, fix: readonly string[]) {
   return {
