@@ -49,7 +49,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
       ? `drctl does not know the list of its generator (${kinds.join(', ')})`
       : 'its template computes them';
   if (open || kinds.length > 0) {
-    const notSeen = `ApplicationSet ${set.name} makes Applications ${open ? `named ${open.name}` : `for a list`}: ${because}`;
+    const notSeen = `ApplicationSet ${set.name} makes Applications ${namesOf(open)}: ${because}`;
     return { applications: named, notSeen };
   }
   const computed = applications.find((one) => one.computed !== undefined)?.computed;
@@ -74,6 +74,11 @@ function namedIn(text: string, parameters: Parameters): string {
   const words = new Set(text.split(/[^\w-]+/));
   const named = Object.keys(parameters).filter((key) => words.has(key.split('.')[0] ?? ''));
   return JSON.stringify(named.toSorted().map((key) => [key, parameters[key]]));
+}
+
+function namesOf(open: Manifest | undefined): string {
+  if (!open) return 'for a list';
+  return open.name === PATCHED_NAME ? 'whose names are in its templatePatch' : `named ${open.name}`;
 }
 
 /** Stands for every name that a `templatePatch` computes: two Applications with it are not one. */

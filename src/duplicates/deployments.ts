@@ -176,7 +176,8 @@ function serverOf(server: string, one: Manifest): string {
 /** `git@host:a/b.git`, `https://host/a/b` and their mirror on another host are one repository. */
 export function repositoryOf(url: string): string {
   const path = url.toLowerCase().replace(/(?:\.git)?\/*$/, '');
-  return path.split(/[/:]+/).slice(-2).join('/');
+  const bare = path.replace(/^\w+:\/\/(?:[^/]*@)?([^/:]*)(?::\d+)?(?=\/)/, '$1');
+  return bare.split(/[/:]+/).slice(-2).join('/');
 }
 
 function chosen(include: string, exclude: string): (file: string) => boolean {

@@ -134,10 +134,11 @@ function notSeenIn(
   const elsewhere = all.filter(({ by, deployment }) => !isHere(deployment) && !by.name.includes('{{'));
   const missing = all.filter(({ deployment }) => isHere(deployment) && layout.find(deployment.path).length === 0);
   const count = new Set(all.map(({ by }) => by)).size;
+  // "names", not "reads": a kustomization can put another address there
   const line = (of: typeof all, what: string, names: readonly string[]): NotRead[] => {
     const [first, ...others] = new Set(of.map(({ by }) => by));
     if (!first) return [];
-    const who = `${labelOf(first)}${others.length === 0 ? ' reads' : ` and ${others.length} more read`}`;
+    const who = `${labelOf(first)}${others.length === 0 ? ' names' : ` and ${others.length} more name`}`;
     const most = 2 * (others.length + 1) > count ? `. So ${others.length + 1} of ${count} are not followed` : '';
     return [{ file: first.file, line: first.line, reason: `${who} ${what}: ${listed([...new Set(names)])}${most}` }];
   };

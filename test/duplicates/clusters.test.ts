@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { repositoryOf } from '../../src/duplicates/deployments.ts';
 import { findingsIn, findingsOf, folderOf, manifest, reportOf, type Files } from './folder.ts';
 
 /** What an outsider's ten repositories taught: each was a false alarm that failed a build, or a collision that was missed. */
@@ -289,4 +290,12 @@ spec:
     expect(report.duplicates).toHaveLength(1);
     expect(JSON.stringify(report)).not.toContain('hunter');
   });
+});
+
+it.each([
+  ['https://git.example:8443/acme/billing.git', 'acme/billing'],
+  ['ssh://git@git.example:2222/billing', 'git.example/billing'],
+  ['git@git.example:1234/billing.git', '1234/billing'],
+])('a port is no part of the name of a repository: %s', (url, name) => {
+  expect(repositoryOf(url)).toBe(name);
 });

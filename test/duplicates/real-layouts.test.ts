@@ -104,7 +104,7 @@ describe('folders that Flux deploys', () => {
 
   it('that are elsewhere are named, in one line', async () => {
     const { notSeen } = await reportOf({ 'a.yaml': flux('a', 'x/one'), 'b.yaml': flux('b', 'x/two') });
-    expect(notSeen).toMatchObject([{ reason: expect.stringMatching(/^Kustomization flux-system\/a and 1 more read/) }]);
+    expect(notSeen).toMatchObject([{ reason: expect.stringMatching(/^Kustomization flux-system\/a and 1 more name/) }]);
   });
 });
 
