@@ -24,6 +24,12 @@ const NOT_SHOWN = {
   'stands? on (?:a|the|its|another|volume)': 'is on',
 };
 
+/** Commands that can delete data, and that `drctl if-safe` cannot judge. The program does not print them. */
+const NOT_JUDGED = {
+  'velero (?:backup|restore) (?:delete|create)|flux (?:resume|delete)|argocd app (?:sync|delete)|kubectl (?:replace|drain|rollout)':
+    'a command of drctl, kubectl delete, or kubectl scale',
+};
+
 const files = execFileSync('git', ['ls-files', 'README.md', 'docs/*.md', 'runbooks', 'src'], { encoding: 'utf8' })
   .split('\n')
   .filter((file) => file !== '' && !/^(?:docs\/decisions|src\/sandbox)\/|old-names\.ts$/.test(file));
@@ -44,7 +50,11 @@ const found = files.flatMap((file) =>
           const [hit] = new RegExp(word, 'i').exec(text) ?? [];
           return hit === undefined ? [] : [`${file}:${at + 1}: "${hit}": write "${instead}"`];
         });
-      return [...hits(AVOIDED, line), ...hits(NOT_SHOWN, shown)];
+      return [
+        ...hits(AVOIDED, line),
+        ...hits(NOT_SHOWN, shown),
+        ...hits(NOT_JUDGED, file.endsWith('.ts') ? shown : ''),
+      ];
     }),
 );
 if (found.length > 0) {

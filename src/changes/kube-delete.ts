@@ -58,7 +58,8 @@ export const kubeDelete: ChangeKind = {
   describe: ({ object }) => `${labelOf(object)}: delete`,
   command(change) {
     const { uid, propagation } = bodyOf('kube/delete', change);
-    const cascade = propagation === undefined ? [] : ['--cascade', propagation.toLowerCase()];
+    // one word: kubectl takes a word after `--cascade` for the name of another object, and deletes in the background
+    const cascade = propagation === undefined ? [] : [`--cascade=${propagation.toLowerCase()}`];
     const check = `kubectl get ${kubectlTarget(change).map(quoted).join(' ')} --output jsonpath='{.metadata.uid}' # must be ${uid}`;
     return `${check}\n${commandLine(['kubectl', 'delete', ...kubectlTarget(change), ...cascade])}`;
   },

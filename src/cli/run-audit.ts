@@ -1,14 +1,12 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
-import { listAt, textAt } from '../inventory/fields.ts';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { counted } from '../model/counted.ts';
 import { DrctlError, EXIT_CODES, messageOf } from '../model/errors.ts';
 import { commandLine } from '../model/quote.ts';
-import { parseYaml } from '../model/yaml.ts';
 import { auditCluster, type AuditedCluster } from '../operations/audit.ts';
 import { scheduleOf } from './audit-schedule.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
+import { contextsIn, fileWith, kubeconfigs } from './kubeconfigs.ts';
 import { auditText } from './render/audit.ts';
 import { auditJunit, auditPrometheus, auditSarif } from './render/audit-formats.ts';
 import { printable } from './render/printable.ts';
@@ -61,7 +59,7 @@ export async function auditCommand(flags: AuditFlags): Promise<number> {
   }
   const kubeconfig = resolve(whereIs(flags.context, flags.kubeconfig));
   const context = flags.context ?? '';
-  const accepted = flags.accept === undefined ? undefined : read(flags.accept, '--accept');
+  const accepted = flags.accept === undefined ? undefined : readAccepted(flags.accept);
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
   if (process.stderr.isTTY) process.stderr.write(`Reading ${context}: volumes, claims, backups, deployers …\n`);
   const isFileNamed = flags.kubeconfig !== undefined;
@@ -94,24 +92,10 @@ function isGood({ weaknesses, accepted, unseen }: AuditedCluster, strict: boolea
   return !weaknesses.some(({ id, severity }) => (strict || severity === 'data') && !accepted.includes(id));
 }
 
-/** As kubectl: all files of KUBECONFIG, or the one in the home directory. */
-function kubeconfigs(): readonly string[] {
-  const named = process.env['KUBECONFIG']?.split(delimiter).filter(Boolean) ?? [];
-  if (named.length === 0) return [join(homedir(), '.kube', 'config')];
-  const there = named.filter((path) => existsSync(path));
-  return there.length > 0 ? there : named;
-}
-
-function contextsIn(file: string): string[] {
-  const [document] = parseYaml({ file, text: read(file, 'kubeconfig') });
-  return listAt(document?.value, 'contexts').flatMap((one) => textAt(one, 'name') ?? []);
-}
-
 /** The file that has the context, or else the first. drctl never takes the current context by itself: it may be another one than somebody thinks. */
 function whereIs(context: string | undefined, given: string | undefined): string {
-  const files = given === undefined ? kubeconfigs() : [given];
-  const [first = ''] = files;
-  if (context !== undefined) return files.find((file) => contextsIn(file).includes(context)) ?? first;
+  if (context !== undefined) return fileWith(context, given);
+  const files = kubeconfigs(given);
   const names = files.flatMap(contextsIn);
   throw new DrctlError(
     'WhichContext',
@@ -125,12 +109,12 @@ function whereIs(context: string | undefined, given: string | undefined): string
   );
 }
 
-function read(file: string, flag: string): string {
+function readAccepted(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    throw new DrctlError('FileUnreadable', 'user', `${flag} ${file}: ${messageOf(error)}`, {
-      nextSteps: [flag === '--accept' ? 'make it, or leave --accept out' : 'name another file, or ask the administrator of the cluster for a kubeconfig'], // prettier-ignore
+    throw new DrctlError('FileUnreadable', 'user', `--accept ${file}: ${messageOf(error)}`, {
+      nextSteps: ['make it, or leave --accept out'],
     });
   }
 }

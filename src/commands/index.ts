@@ -11,6 +11,7 @@ import { Audit } from './audit.ts';
 import { RunsExport, RunsImport } from './carry.ts';
 import { Completion } from './completion.ts';
 import { Duplicates } from './duplicates.ts';
+import { IfSafe } from './if-safe.ts';
 import { Plan } from './plan.ts';
 import { Report } from './report.ts';
 import { Resume } from './resume.ts';
@@ -43,6 +44,7 @@ export const COMMANDS = {
   note: Note,
   volumes: Volumes,
   capture: Capture,
+  'if-safe': IfSafe,
   audit: Audit,
   duplicates: Duplicates,
   'runbook:list': RunbookList,

@@ -43,6 +43,9 @@ export function contextsOf({ cluster, argocd, aws }: Target): Contexts {
 const QUOTED_OR_COMMAND =
   /\\.|(?<!\w)'[^']*'|(?<![\w.@-])kubectl(?=\s)(?! --(?:context|kubeconfig)\b)|(?<![\w.@-])aws(?= ec2 )|(?<![\w.@-])flux(?= (?:suspend|resume|reconcile) )/g;
 
+/** What can delete data, by itself or through a controller. The cluster may have changed by the time that somebody pastes it. */
+const JUDGED = /^kubectl(?: -n \S+)? (?:delete|scale) /;
+
 /** Up to where the flags are put: behind the name that is looked at, or else behind the verb. */
 const VELERO =
   /\bvelero (?:backup|restore|schedule) (?:(?:describe|logs)(?: -n [\w-]+)? \w(?:[\w.-]*\w)?(?: --details)?(?![\w-]| --|\.\w)|(?:get|create|delete)\b(?! --kube))/g;
@@ -50,6 +53,7 @@ const VELERO =
 /**
  * The same text, in which each kubectl, flux and velero names its cluster, also behind a pipe or `xargs`, and each call of EC2 its region. Without that it
  * goes where the person who pastes it was last, and may change another cluster. A kubectl that names one already stays as it is.
+ * Each `kubectl delete` and `kubectl scale` goes through `drctl if-safe`, which judges it when it is typed.
  */
 export function inContext(text: string, { context, kubeconfig, aws }: ClusterPlace): string {
   const file = kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig];
@@ -68,7 +72,10 @@ export function inContext(text: string, { context, kubeconfig, aws }: ClusterPla
   };
   // a function: `$&` in a name is no pattern
   return text
-    .replace(QUOTED_OR_COMMAND, (found) => named[found] ?? found)
+    .replace(
+      QUOTED_OR_COMMAND,
+      (found, at: number) => `${JUDGED.test(text.slice(at)) ? 'drctl if-safe ' : ''}${named[found] ?? found}`,
+    )
     .replace(VELERO, (found) => `${found} ${commandLine([...file, '--kubecontext', context])}`);
 }
 

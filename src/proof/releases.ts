@@ -53,6 +53,6 @@ async function outdated(release: KubeObject, namespace: string, kube: KubeReader
   const resume = isSuspended
     ? 'It is suspended. If drctl did that, end-protection resumes it. If not, ask who did. '
     : '';
-  const text = `HelmRelease ${home}/${name} says Ready, but ${why}. ${resume}Once the claims are back, have Flux install it again: flux reconcile helmrelease ${name} -n ${home} --force`;
+  const text = `HelmRelease ${home}/${name} says Ready, but ${why}. ${resume}Once the claims are back and their volumes have policy Retain, have Flux install it again: flux reconcile helmrelease ${name} -n ${home} --force`;
   return [{ state: gone.length > 0 ? 'bad' : 'unseen', text, ...(!isSuspended && { mayCome: true }) }];
 }

@@ -11,9 +11,9 @@ describe('each kubectl of a command names its cluster', () => {
       `kubectl get pv -o name | xargs -I{} kubectl patch {} -p '{"a":"b"}'`,
       `kubectl --context prod get pv -o name | xargs -I{} kubectl --context prod patch {} -p '{"a":"b"}'`,
     ],
-    ['in a substitution', 'kubectl delete $(kubectl get pv)', 'kubectl --context prod delete $(kubectl --context prod get pv)'], // prettier-ignore
+    ['in a substitution', 'kubectl delete $(kubectl get pv)', 'drctl if-safe kubectl --context prod delete $(kubectl --context prod get pv)'], // prettier-ignore
     ['over several lines', 'kubectl get pv &&\n kubectl get pvc', 'kubectl --context prod get pv &&\n kubectl --context prod get pvc'], // prettier-ignore
-    ['in a sentence', "if it is Kubernetes' own: kubectl delete x, and wait", "if it is Kubernetes' own: kubectl --context prod delete x, and wait"], // prettier-ignore
+    ['in a sentence', "if it is Kubernetes' own: kubectl delete x, and wait", "if it is Kubernetes' own: drctl if-safe kubectl --context prod delete x, and wait"], // prettier-ignore
     [
       'behind a quoted quote',
       String.raw`echo 'a'\''b}' | kubectl apply -f -`,
@@ -48,7 +48,11 @@ describe('each kubectl of a command names its cluster', () => {
   });
 
   it.each([
-    ['kubectl delete pvc data', 'cluster', 'kubectl --kubeconfig eu.yaml --context default delete pvc data'],
+    [
+      'kubectl delete pvc data',
+      'cluster',
+      'drctl if-safe kubectl --kubeconfig eu.yaml --context default delete pvc data',
+    ],
     ['kubectl get app', 'argocd', 'kubectl --kubeconfig hub.yaml --context default get app'],
     ['flux resume hr db', 'cluster', 'flux --kubeconfig eu.yaml --context default resume hr db'],
     ['velero restore create -n v', 'cluster', 'velero restore create --kubeconfig eu.yaml --kubecontext default -n v'],

@@ -3,6 +3,7 @@ import { digestOf } from '../../model/digest.ts';
 import { holdMarksIn } from '../../model/hold-mark.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { knownKind } from '../../model/kube-kinds.ts';
+import { commandLine } from '../../model/quote.ts';
 import { isLookedFor } from './changes.ts';
 import { type FreezeNote, FROZEN, noteOf } from './note.ts';
 import { type ApplicationFacts, REFRESH } from './survey.ts';
@@ -69,7 +70,9 @@ export function reasonsAgainst(
         found: one.frozen ?? '',
         because: noteOfWords(`Application ${one.name}`),
         next: [
-          `set spec.syncPolicy.automated as it was, and take ${FROZEN} off: kubectl edit -n ${one.namespace} applications.argoproj.io ${one.objectName}`,
+          noteLine('For automatic sync without prune', one.namespace, `applications.argoproj.io/${one.objectName}`, {
+            automated: {},
+          }),
         ],
       }),
     );
@@ -153,4 +156,10 @@ export function prunes({ automated }: FreezeNote): boolean {
 
 export function noteOfWords(what: string): string {
   return `what ${what} was before the freeze cannot be read from its annotation ${FROZEN}`;
+}
+
+/** A person mends the note, not the field: then drctl looks what would follow before anything goes on. */
+export function noteLine(example: string, namespace: string, object: string, note: FreezeNote): string {
+  const words = ['kubectl', '-n', namespace, 'annotate', '--overwrite', object, `${FROZEN}=${JSON.stringify(note)}`];
+  return `write into the annotation what it was, and try again. ${example}: ${commandLine(words)}`;
 }

@@ -4,14 +4,13 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Item } from '../../model/change.ts';
 import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
-import { commandLine } from '../../model/quote.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { leftStopped, letGo, stoppedFor } from '../holding.ts';
 import { applicationRef, controllerRef, giveAutomationBack, isFresh, lookAgain, startSets } from './changes.ts';
 import type { ControllerFacts } from './controllers.ts';
 import { ASK_FIRST } from '../held-field.ts';
 import { mindOf } from '../minds.ts';
-import { FROZEN, noteOf } from './note.ts';
+import { noteOf } from './note.ts';
 import { withoutStillNeeded } from './still-needed.ts';
 import {
   type ApplicationFacts,
@@ -25,6 +24,7 @@ import {
 } from './survey.ts';
 import {
   isOursAlone,
+  noteLine,
   noteOfWords,
   placesOf,
   prunes,
@@ -169,10 +169,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'blocked',
       because: noteOfWords(`Deployment ${sets.name}`),
-      next: [
-        commandLine(['kubectl', '-n', given.argocdNamespace, 'scale', `deployment/${sets.name}`, '--replicas=1']),
-        commandLine(['kubectl', '-n', given.argocdNamespace, 'annotate', `deployment/${sets.name}`, `${FROZEN}-`]),
-      ],
+      next: [noteLine('If it had one replica', given.argocdNamespace, `deployment/${sets.name}`, { replicas: 1 })],
       evidence,
     };
   const { items, stuck } = itemsOf(survey, seen, situation);

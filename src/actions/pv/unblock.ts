@@ -135,7 +135,7 @@ function nodeLines({ own }: Match): string[] {
   return [
     look,
     `if that ${isOfNode ? 'machine' : 'place'} has another name now, save the volume: kubectl get pv ${name} -o yaml > ${name}.yaml`,
-    `then correct the name in that file, and make the volume again: kubectl replace --force -f ${name}.yaml`,
+    `then correct the name in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
     ...(isOfNode ? ['if the machine is gone, so is the disk: look for a backup'] : []),
   ];
 }
@@ -145,7 +145,7 @@ function zoneKeyOf(pv: PvFacts | undefined): string {
 }
 
 /** Advice after which a claim or a volume may go. One that is being deleted goes as soon as its pods stop. */
-const MAY_DELETE = /\bdelete\b|replace --force|--replicas=0|claim is gone|^see what made it/;
+const MAY_DELETE = /\bdelete\b|--replicas=0|claim is gone|^see what made it/;
 
 /** What to type about one claim, by the first of its problems: the others are shown beside it. */
 export function unblockLines(

@@ -209,7 +209,7 @@ function following(
   if (FAILED.has(phase))
     return blocked(failureOf(name, phase, backup), [
       `see why: velero backup describe ${name} --details`,
-      `try again: velero backup delete ${name}, or give this one another name`,
+      'to try again, give it another name in the step ("name"). Keep the failed one: it may hold a part of the data',
     ]);
   if (uncopied.length > 0)
     return blocked(

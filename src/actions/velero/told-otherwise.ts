@@ -20,7 +20,7 @@ interface Restored {
 
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */
 export function fromAnother(
-  { namespace, veleroNamespace }: Place,
+  { veleroNamespace }: Place,
   { restore, claims, missing }: Restored & { readonly missing: readonly string[] },
   { backup }: Situation,
 ): Planned | undefined {
@@ -47,7 +47,7 @@ export function fromAnother(
     because: `backup ${backup} comes too late: ${used} ${done}, and Velero writes no second backup over that`,
     next: [
       `to go on with ${used}: --backup ${used}`,
-      `to look at the other one beside it: velero restore create --from-backup ${backup} --namespace-mappings ${namespace}:${namespace}-copy`,
+      `see what the other one holds: velero backup describe ${backup} --details`,
     ],
     lasting: true,
   };

@@ -18,7 +18,7 @@ export function rememberPlace(argv: readonly string[], resolved: (path: string) 
 /** Those that read runs or targets, and those that do not. */
 const PLACED =
   'abort|answer|drill|note|pause|plan|report|resume|run|runs|sandbox|set-result|status|target|undo|verify|volumes';
-const OWN = `${PLACED}|action|audit|duplicates|runbook`;
+const OWN = `${PLACED}|action|audit|duplicates|if-safe|runbook`;
 const OTHERS = 'argocd|aws|flux|kubectl|velero';
 /** A command is the whole line, or what stands after the last colon: `watch it: drctl status 9arz --watch`. */
 const COMMAND = new RegExp(

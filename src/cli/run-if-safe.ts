@@ -1,0 +1,55 @@
+import { resolve } from 'node:path';
+import { retainLine } from '../actions/next.ts';
+import { consequenceLines } from '../engine/planning/foreseen.ts';
+import type { Change, Consequence } from '../model/change.ts';
+import { DrctlError, EXIT_CODES, isDrctlError } from '../model/errors.ts';
+import { inContext } from '../model/in-context.ts';
+import { type KubectlWrite, kubectlWriteOf } from '../model/kubectl-write.ts';
+import { judgeKubectl, type KubectlVerdict } from '../operations/judge-kubectl.ts';
+import { CANNOT_SEE } from '../ports/read-world.ts';
+import { kubectlGet, runKubectl } from '../world/kubectl.ts';
+import { createSilentHost } from './hosts/ndjson.ts';
+import { fileWith } from './kubeconfigs.ts';
+import { printable } from './render/printable.ts';
+import { capitalised } from './render/sentence.ts';
+import { wire } from './wire.ts';
+
+const ANYWAY = 'If you have checked that no data is lost, type the command without "drctl if-safe".';
+
+/** `words` begin with `kubectl`. Returns the exit code; throws where the command is refused. */
+export async function ifSafeCommand(words: readonly string[]): Promise<number> {
+  const write = kubectlWriteOf(words);
+  const { context, does } = write;
+  const kubeconfig = resolve(fileWith(context, write.kubeconfig));
+  if (process.stderr.isTTY) process.stderr.write(printable(`Reading ${context}: what would follow from it …\n`));
+  const objects = await kubectlGet(write.get);
+  const tools = wire({ host: createSilentHost(), interactive: false });
+  const verdict = await judgeKubectl({ context, kubeconfig, does }, objects, tools).catch((error: unknown) => {
+    throw isDrctlError(error, CANNOT_SEE) ? refusal('CannotTell', [error.message], [ANYWAY]) : error;
+  });
+  if (verdict.data === 'lost')
+    throw refusal('DataWouldBeLost', linesOf(verdict.changes, 'lost'), keepLines(verdict, write));
+  if (verdict.data === 'unknown') throw refusal('CannotTell', linesOf(verdict.changes, 'unknown'), [ANYWAY]);
+  for (const line of consequenceLines(verdict.changes)) process.stderr.write(printable(`This ${line}.\n`));
+  return EXIT_CODES[(await runKubectl(words.slice(1))) ? 'done' : 'failed'].code;
+}
+
+function linesOf(changes: readonly Change[], data: Consequence['data']): string[] {
+  const only = changes.map((one) => ({
+    ...one,
+    consequences: one.consequences?.filter((each) => each.data === data) ?? [],
+  }));
+  return consequenceLines(only).map((line) =>
+    line.replace(/^(may )?also deletes?/, (_, may) => `it ${may ? 'may' : 'would'} delete`),
+  );
+}
+
+function keepLines({ volumes }: KubectlVerdict, place: KubectlWrite): string[] {
+  if (volumes.length === 0) return ['see what is in danger, and how to keep it: drctl audit --help'];
+  return [`keep the disks, and then type the command again: ${inContext(retainLine(...volumes), place)}`];
+}
+
+function refusal(code: string, why: readonly string[], nextSteps: readonly string[]): DrctlError {
+  const message = ['Nothing was changed.', ...why.map((line) => `${capitalised(line)}.`)].join('\n');
+  return new DrctlError(code, 'target', message, { exit: 'refused', nextSteps });
+}

@@ -1,0 +1,109 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { inContext } from '../../src/model/in-context.ts';
+import { whyNot } from '../sandbox/program/tools.ts';
+import { assertCode, type Ended, ended, Place } from './program.ts';
+
+const missing = whyNot('kubectl', ['version', '--client']);
+if (missing !== undefined) console.warn(`Skipped, drctl if-safe: ${missing}`);
+
+let place: Place;
+
+/** A line as a person pastes it into a shell. */
+function pasted(line: string, stdin?: string): Promise<Ended> {
+  const script = `drctl() { "${process.execPath}" "${place.program.bin}" "$@"; }; ${line}`;
+  const child = place.program.startCommand(['bash', '-c', script]);
+  child.stdin?.end(stdin);
+  return ended(child);
+}
+
+/** A command as drctl prints it. */
+function printed(command: string, stdin?: string, context = 'sandbox'): Promise<Ended> {
+  return pasted(inContext(command, { context, kubeconfig: join(place.state, 'sandbox', 'kubeconfig') }), stdin);
+}
+
+const claimsIn = async (namespace: string): Promise<string> =>
+  (await printed(`kubectl get pvc -n ${namespace} -o jsonpath='{.items[*].status.phase}'`)).stdout;
+
+/** Two members whose disks go with their claims, and whose claims go with them. */
+async function laySet(namespace: string): Promise<void> {
+  const labels = { app: 'db' };
+  const spec = {
+    replicas: 2,
+    serviceName: 'db',
+    selector: { matchLabels: labels },
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete', whenDeleted: 'Delete' },
+    template: { metadata: { labels }, spec: { containers: [{ name: 'db', image: 'db' }] } },
+    volumeClaimTemplates: [
+      {
+        metadata: { name: 'data' },
+        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+      },
+    ],
+  };
+  const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db', namespace }, spec };
+  assertCode(
+    await printed(`kubectl create namespace ${namespace} && kubectl create --validate=false -f -`, JSON.stringify(set)),
+    0,
+  );
+  await vi.waitFor(async () => expect(await claimsIn(namespace)).toBe('Bound Bound'), 20_000);
+}
+
+describe.skipIf(missing !== undefined)('a kubectl command that drctl prints', { timeout: 90_000 }, () => {
+  beforeAll(async () => {
+    place = await Place.open();
+    await laySet('wiki');
+  }, 90_000);
+  afterAll(() => place.close());
+
+  test.each([
+    'kubectl -n wiki delete pvc data-db-0',
+    'kubectl delete pvc --all -n wiki',
+    'kubectl -n wiki delete sts/db',
+    'kubectl delete namespace wiki',
+    'kubectl -n wiki scale statefulset db --replicas=1',
+  ])('loses no disk: %s', async (command) => {
+    place.forgetAudit();
+    const refused = await printed(command);
+    assertCode(refused, 7);
+    expect(refused.stderr).toMatch(/^DATA WOULD BE LOST .*\n.*PersistentVolumeClaim wiki\/data-db-/);
+    expect(
+      place.audit().filter(({ verb, client }) => client.startsWith('kubectl') && /delete|patch|update/.test(verb)),
+    ).toEqual([]);
+    expect(place.writes()).toEqual([]);
+  });
+
+  test('refuses what would lose a disk, and does it once the printed command has kept the disk', async () => {
+    await laySet('blog');
+    const command = 'kubectl -n blog scale statefulset/db --replicas=1';
+    const keep = (await printed(command)).stderr.trimEnd().split('\n').at(-1) ?? '';
+    assertCode(await pasted(keep), 0);
+    const done = await printed(command);
+    assertCode(done, 0);
+    expect(done.stderr).toContain('also deletes PersistentVolumeClaim blog/data-db-1, the disk is kept');
+    await expect.poll(() => claimsIn('blog'), { timeout: 20_000 }).toBe('Bound');
+
+    // the member would come back on a new, empty disk
+    const again = await printed('kubectl -n blog scale statefulset/db --replicas=2');
+    assertCode(again, 7);
+    expect(again.stderr).toMatch(/^CANNOT TELL[^]*may start without its data/);
+  });
+
+  test('lets a set go that leaves its claims', async () => {
+    await laySet('docs');
+    assertCode(await printed('kubectl -n docs delete statefulset db --cascade=orphan'), 0);
+    expect(await claimsIn('docs')).toBe('Bound Bound');
+  });
+
+  test('fails where kubectl does', async () => {
+    assertCode(await printed('kubectl -n wiki delete pvc misspelt'), 1);
+    assertCode(await printed('kubectl -n wiki scale sts db --replicas=3', undefined, 'sandbox-viewer'), 1);
+  });
+
+  test('is not sent where drctl cannot read the volumes', async () => {
+    await place.fault({ verb: 'list', resource: 'persistentvolumes' }, { status: { code: 403, reason: 'Forbidden' } });
+    const blind = await printed('kubectl -n wiki delete pvc data-db-0');
+    assertCode(blind, 7);
+    expect(blind.stderr).toMatch(/^CANNOT TELL/);
+  });
+});
