@@ -15,7 +15,7 @@ import { sourceOf } from './rivals.ts';
 /** Folders whose members are each for another cluster or environment. */
 const PARENTS = /^(?:overlays|clusters|environments?|envs?|stages|rings|regions)$/;
 const ENVIRONMENT =
-  /^(?:dev|development|test|testing|qa|uat|ci|demo|stg|stag(?:e|ing)|pre-?prod|prd|prod|production|live|main|local|sbox|sandbox)(?:$|[-_.\d])/;
+  /^(?:dev|development|test|testing|qa|uat|ci|demo|stg|stag(?:e|ing)?|pre-?prod|prd|prod|production|live|main|local|sbox|sandbox)(?:$|[-_.\d])/;
 /** Kept to be read or tried out, not to be applied. */
 const PUT_AWAY =
   /(?:^|\/)(?:\.[^/.][^/]*|_?(?:archived?|disabled)|[^/]+\.(?:bak|old|disabled)|testdata|_*fixtures_*)\//;
@@ -205,12 +205,12 @@ function memberIn(folder: string): string | undefined {
   return at < 0 ? undefined : names.slice(0, at + 2).join('/');
 }
 
-/** The environment that both the path of an Application's file and its source name. */
+/** The environment that both the path of an Application's file and its source name: by its path, its revision or its files of values. */
 function environmentOf(one: Manifest): string | undefined {
   const wordsOf = (path: string): string[] => path.split(/[^a-z\d]+/).filter((word) => ENVIRONMENT.test(word));
-  const read = new Set(
-    targetOf(one)?.sources.flatMap(({ path, targetRevision }) => wordsOf(`${path}/${targetRevision}`)),
-  );
+  const values = JSON.stringify(one.deploys).match(/"valueFiles":\[[^\]]*/g) ?? [];
+  const places = targetOf(one)?.sources.map(({ path, targetRevision }) => `${path}/${targetRevision}`) ?? [];
+  const read = new Set([...places, ...values].flatMap(wordsOf));
   return wordsOf(one.file).findLast((word) => read.has(word));
 }
 

@@ -13,13 +13,19 @@ export function wasThere(before: readonly Duplicate[], now: readonly Duplicate[]
   const objectsIn = (some: readonly Duplicate[] = []): number => some.flatMap(namesOf).length;
   const isNoWorse = (old: Duplicate, one: Duplicate): boolean =>
     old.occurrences.length >= one.occurrences.length &&
-    one.clusters.every((cluster) => old.clusters.includes(cluster)) &&
+    old.clusters.length >= one.clusters.length &&
+    one.clusters.every((cluster) => old.clusters.some((was) => isOneCluster(was, cluster))) &&
     deployedOf(old) >= deployedOf(one) &&
     (old.certainty === 'duplicate' || one.certainty === 'possible');
   return (one) =>
     namesOf(one).every((name) => (byObject.get(name) ?? []).some((old) => isNoWorse(old, one))) ||
     (objectsIn(byFiles.get(filesOf(one))) >= objectsIn(nowByFiles.get(filesOf(one))) &&
       (byFiles.get(filesOf(one)) ?? []).some((old) => isNoWorse(old, one)));
+}
+
+/** A cluster is named by the folder at which it begins. With another bootstrap that can be a folder further down, or up. */
+function isOneCluster(one: string, other: string): boolean {
+  return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
 }
 
 /** A finding may be headed by an object that collided before. Then it says what is new: other objects, or other places. */

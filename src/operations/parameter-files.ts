@@ -50,8 +50,8 @@ function patternsIn(value: Json): string[] {
   ];
 }
 
-/** One set, or a list of them (argo-cd docs, "Git Generator: Files"). */
+/** One set, or a list of them (argo-cd docs, "Git Generator: Files"). An empty file is one set too, with its path alone (argo-cd, issue 12895). */
 function setsIn(text: string): ParameterFile['sets'] {
-  const value = plainOf(parseText(text).documents[0]?.value ?? null);
+  const value = plainOf(parseText(text).documents[0]?.value ?? null) ?? {};
   return (Array.isArray(value) ? value : [value]).filter(isJsonObject);
 }

@@ -27,13 +27,12 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
   const deployments = before.manifests.flatMap(deploymentsOf);
   // a copy in an archive reads nothing
   const live = after.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one)));
-  const failing = new Set(
-    live
-      .flatMap(deploymentsOf)
-      .map(readFrom)
-      .filter((key) => after.stuck.has(key)),
-  );
-  const lost = deployments.filter((one) => failing.has(readFrom(one)) && !before.stuck.has(readFrom(one)));
+  const refused = live.flatMap(deploymentsOf).filter((one) => after.stuck.has(readFrom(one)));
+  const failing = new Set(refused.map(readFrom));
+  // a bootstrap under a new name gets into the cluster only through the old one, which reads the same folder
+  const beginnings = new Set(refused.flatMap(({ owner }) => owner.begins ?? []));
+  const fails = (one: Deployment): boolean => failing.has(readFrom(one)) || beginnings.has(one.owner.begins ?? '');
+  const lost = deployments.filter((one) => fails(one) && !before.stuck.has(readFrom(one)));
   const owners = [...lost, ...(await leftWithoutFolder(before, after, live)), ...broken].flatMap(({ owner }) =>
     isManaged(owner) ? owner : [],
   );

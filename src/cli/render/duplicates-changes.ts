@@ -104,7 +104,7 @@ export function changesLines(changes: Changes, seen: Seen, width: number, paint:
       ? []
       : [`Argo CD or Flux, with prune, would delete ${deleted.length} of what was there at ${since}:`]),
     ...prunedLines(pruned.slice(0, MOST).map(prunedRow), width),
-    ...more(pruned.length - MOST, 'objects'),
+    ...more(pruned.length - MOST, `objects${keptText(pruned.slice(MOST))}`),
     '',
   ];
 }
@@ -234,6 +234,11 @@ export function prunedRow({ manifest, because, takes, guard }: Pruned): string[]
 
 function label({ kind, group, namespace, name }: Manifest): string {
   return `${kind} ${namespace === undefined || knownKind(kind, group)?.namespaced === false ? '' : `${namespace}/`}${name}`;
+}
+
+function keptText(rest: readonly Pruned[]): string {
+  const kept = rest.filter(({ guard }) => guard !== undefined).length;
+  return kept === 0 ? '' : `, ${kept} of them kept`;
 }
 
 function more(count: number, what: string): string[] {
