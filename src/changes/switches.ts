@@ -95,7 +95,7 @@ export function fieldTraces(change: Change): Traces {
   // members are started by scaling: an undo of their step would also take back what it did to claims
   if (keys.includes(HOLD_NOTES.members)) return { switches: switches.map(byScaling) };
   const isHeld = keys.some(isHoldNote);
-  if (!isHeld) return { switches: [...switches, ...notes] };
+  if (!isHeld) return { switches: [...switches.map((one) => ({ ...one, isUnmarked: true as const })), ...notes] };
   // without its notes nobody could give back what was stopped: `drctl undo` takes them away with it
   const held = (switches.length > 0 ? switches : notes).map((one) => ({ ...one, needsUndo: true as const }));
   // other notes are written and taken off along with it

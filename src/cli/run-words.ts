@@ -8,7 +8,7 @@ import { heldJson, heldOn } from './held.ts';
 import { chooseHost, NO_IN_DRILL, widthOf } from './host-of.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { withPlaces } from './render/command.ts';
-import { holdsText } from './render/holds.ts';
+import { holdsText, unmarkedText } from './render/holds.ts';
 import { wrapped } from './render/layout.ts';
 import { printable } from './render/printable.ts';
 import { halfDoneLines } from './render/unfinished.ts';
@@ -41,8 +41,9 @@ async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Prom
   if (flags.json) return document({ ...heard, word: 'abort', ...heldJson(held) });
   const width = widthOf(process.stdout);
   const off = held ? holdsText(printable(held), width) : '';
-  const isClear = held !== undefined && held.holds.length + held.unseen.length === 0;
-  const nothing = isClear ? `Nothing on ${held.target} is switched off by drctl.\n` : '';
+  const unmarked = held ? unmarkedText(heard.run, printable(state), width) : '';
+  const isClear = held !== undefined && held.holds.length + held.unseen.length === 0 && unmarked === '';
+  const nothing = isClear ? `Nothing on ${held.target} is switched off by drctl.\n` : unmarked;
   const lines = [
     `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.`,
     ...halfDoneLines(printable(state), width),

@@ -33,6 +33,8 @@ export interface Switch {
   readonly isProtection?: true;
   /** What does not work while it is set so: `backups`. */
   readonly off?: string;
+  /** No note on the object says that drctl has set it: only the journal knows. */
+  readonly isUnmarked?: true;
   /** The command for a person. `before` is what the run found at first, and not always this Change; both are fit to be printed. */
   takeBack(before: Json, after: Json): string;
 }

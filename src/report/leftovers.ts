@@ -26,6 +26,8 @@ export interface Leftover {
   readonly mind?: string;
   /** What does not work meanwhile: `backups`. */
   readonly off?: string;
+  /** It is off, and the cluster does not tell that drctl did it. */
+  readonly isUnmarked?: true;
 }
 
 /** From the Changes that were performed, and may have been; in the order in which they were. */
@@ -124,7 +126,7 @@ function switchedOf(performed: readonly Performed[], opened: RunState['opened'])
       // the journal says what the run wrote: somebody may have changed it since
       what: `${last.name} was set to ${shown(last.after)}, from ${shown(first.before)}`,
       step,
-      ...(last.off !== undefined && { off: last.off }),
+      ...(last.off !== undefined && { off: last.off, ...(last.isUnmarked && { isUnmarked: true }) }),
       takeBack:
         last.needsUndo && run !== undefined
           ? commandLine(step.endsWith(':undo') ? ['drctl', 'status', run] : ['drctl', 'undo', run, step])

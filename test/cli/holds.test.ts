@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { holdsText } from '../../src/cli/render/holds.ts';
+import { holdsText, unmarkedText } from '../../src/cli/render/holds.ts';
+import { foldRun } from '../../src/journal/fold.ts';
+import type { Change } from '../../src/model/change.ts';
+import { came, opened, scale, sent, Story } from '../report/story.ts';
 
 const at = '2026-12-17T18:00:00.000Z';
 const command = 'drctl run end-protection --target prod';
@@ -94,4 +97,16 @@ it('is short below the status of the run that has stopped all of it, unless some
   expect(textOf({})).toBe('OFF  This run has stopped 1 object:\n    Deployment  shop/web\n');
   expect(textOf({ acts: true })).toContain('1 of them runs again');
   expect(textOf({ run: 'r-2' })).toContain('run r-2');
+});
+
+it('names what a run has switched off without a mark, until the run has switched it on', () => {
+  const shown = (...changes: Change[]): string => {
+    const events = changes.flatMap((one, step) => [sent(`s${step}`, one), came(`s${step}`, one)]);
+    return unmarkedText('r-1', foldRun(new Story().at(0, opened(), ...events).lines), 200);
+  };
+  expect(shown(scale('kafka', 3, 0))).toMatch(
+    /^OFF {2}This run has switched off StatefulSet \w+\/kafka\..*\ndrctl report /,
+  );
+  expect(shown(scale('kafka', 3, 0), scale('kafka', 0, 3))).toBe('');
+  expect(shown(scale('kafka', 3, 2))).toBe('');
 });

@@ -1,6 +1,9 @@
+import type { RunState } from '../../journal/fold.ts';
 import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
+import { shortRun } from '../../model/short-run.ts';
 import type { StandingHold, StandingHolds } from '../../operations/standing-holds.ts';
+import { leftoversOf } from '../../report/leftovers.ts';
 import { columns, commandWrapped, wrapped } from './layout.ts';
 import { momentText } from './words.ts';
 
@@ -17,6 +20,14 @@ export function holdsText(held: StandingHolds, width = 80, shown?: string): stri
   return `${taggedLines(held, width)
     .map((line) => `${line}\n`)
     .join('')}${stoppedText(held, width, shown)}`;
+}
+
+/** What a plain `kube/scale` or `kube/patch` of this run has switched off. `holdsText` cannot know of it. */
+export function unmarkedText(run: string, state: RunState, width: number): string {
+  const objects = leftoversOf(state).flatMap(({ isUnmarked, object }) => (isUnmarked ? object : []));
+  if (objects.length === 0) return '';
+  const head = `OFF  This run has switched off ${namesOf(objects, 'the report has')}. drctl has not looked whether that is still so. To switch it on:`;
+  return `${withHead(head, [`drctl report ${shortRun(run)}`], width).join('\n')}\n`;
 }
 
 /** A tag stops nothing, so it stands before what is off: on a small screen only the end is seen. */
@@ -100,9 +111,9 @@ function isAgain(row: { readonly note: string } | undefined): boolean {
   return row?.note.startsWith('runs again') === true;
 }
 
-function namesOf(names: readonly string[]): string {
+function namesOf(names: readonly string[], where = '--json has'): string {
   const more = names.length - SHOWN;
-  return more > 0 ? `${names.slice(0, SHOWN).join(', ')} and ${more} more (--json has them all)` : names.join(', ');
+  return more > 0 ? `${names.slice(0, SHOWN).join(', ')} and ${more} more (${where} them all)` : names.join(', ');
 }
 
 function sinceOf(held: readonly StandingHold[]): string {
