@@ -1,5 +1,5 @@
 import { OWNER_TAGS } from '../model/owner-tags.ts';
-import { commandLine, quoted } from '../model/quote.ts';
+import { commandLine } from '../model/quote.ts';
 
 /** What a person types first when a step is blocked by an object: the line that shows it. */
 export function showLine(kind: string, name?: string, namespace?: string): string {
@@ -34,24 +34,6 @@ export const SAY_IMPACT =
 /** For a person who has said no to the disks that drctl has found. */
 export function otherDisks(namespace: string): string {
   return `See all disks of each claim: drctl volumes --namespace ${namespace}\nTo take another one: drctl resume --choose ${namespace}/CLAIM=VOLUME`;
-}
-
-/** After this command, the disks of these PersistentVolumes outlive their claims. */
-export function retainLine(...volumes: readonly string[]): string {
-  return commandLine([
-    'kubectl',
-    'patch',
-    'pv',
-    ...volumes,
-    '-p',
-    JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } }),
-  ]);
-}
-
-/** The same for all volumes of a namespace, however many. */
-export function retainAllLine(namespace: string): string {
-  const range = `{range .items[?(@.spec.claimRef.namespace=="${namespace}")]}{.metadata.name}{"\\n"}{end}`;
-  return `kubectl get pv -o jsonpath=${quoted(range)} | xargs -I{} ${retainLine('NAME').replace('NAME', '{}')}`;
 }
 
 /** Advice to add a step, whole, so that it can be pasted into the runbook. `input` is YAML between braces. */

@@ -48,7 +48,7 @@ export { CHANGE_TAG, snapshotVolume } from './ec2-create-snapshot.ts';
 export { volumeFromSnapshot } from './ec2-create-volume.ts';
 export { detachVolume, isOff } from './ec2-detach.ts';
 export { createObject } from './kube-create.ts';
-export { deleteObject } from './kube-delete.ts';
+export { deleteObject, deletionOf } from './kube-delete.ts';
 export { patchObject } from './kube-patch.ts';
 export { requestHttp } from './http-request.ts';
 export { podTrouble, runInPod } from './kube-exec.ts';

@@ -31,8 +31,13 @@ export interface DeleteSpec {
 }
 
 /** Throws `DataWouldBeDestroyed` for what drctl never deletes (promise 4). Always `destructive`. */
-export function deleteObject({ object, propagation, proof, because }: DeleteSpec): Change {
-  return allowed({
+export function deleteObject(spec: DeleteSpec): Change {
+  return allowed(deletionOf(spec));
+}
+
+/** The same for what a person deletes, only to ask what follows from it. That may be what drctl never deletes, such as a PersistentVolume. */
+export function deletionOf({ object, propagation, proof, because }: DeleteSpec): Change {
+  return {
     kind: 'kube/delete',
     object,
     before: {
@@ -47,7 +52,7 @@ export function deleteObject({ object, propagation, proof, because }: DeleteSpec
       ...(proof !== undefined && { proof: proof as JsonObject }),
     },
     ...(because !== undefined && { because }),
-  });
+  };
 }
 
 export const kubeDelete: ChangeKind = {

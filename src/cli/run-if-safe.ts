@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { retainLine } from '../actions/next.ts';
 import { consequenceLines } from '../engine/planning/foreseen.ts';
 import type { Change, Consequence } from '../model/change.ts';
 import { DrctlError, EXIT_CODES, isDrctlError } from '../model/errors.ts';
@@ -7,12 +6,11 @@ import { inContext } from '../model/in-context.ts';
 import { type KubectlWrite, kubectlWriteOf } from '../model/kubectl-write.ts';
 import { judgeKubectl, type KubectlVerdict } from '../operations/judge-kubectl.ts';
 import { CANNOT_SEE } from '../ports/read-world.ts';
-import { kubectlGet, runKubectl } from '../world/kubectl.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { fileWith } from './kubeconfigs.ts';
 import { printable } from './render/printable.ts';
 import { capitalised } from './render/sentence.ts';
-import { wire } from './wire.ts';
+import { ownKubectl, wire } from './wire.ts';
 
 const ANYWAY = 'If you have checked that no data is lost, type the command without "drctl if-safe".';
 
@@ -22,6 +20,7 @@ export async function ifSafeCommand(words: readonly string[]): Promise<number> {
   const { context, does } = write;
   const kubeconfig = resolve(fileWith(context, write.kubeconfig));
   if (process.stderr.isTTY) process.stderr.write(printable(`Reading ${context}: what would follow from it …\n`));
+  const { kubectlGet, runKubectl } = await ownKubectl();
   const objects = await kubectlGet(write.get);
   const tools = wire({ host: createSilentHost(), interactive: false });
   const verdict = await judgeKubectl({ context, kubeconfig, does }, objects, tools).catch((error: unknown) => {
@@ -44,9 +43,9 @@ function linesOf(changes: readonly Change[], data: Consequence['data']): string[
   );
 }
 
-function keepLines({ volumes }: KubectlVerdict, place: KubectlWrite): string[] {
-  if (volumes.length === 0) return ['see what is in danger, and how to keep it: drctl audit --help'];
-  return [`keep the disks, and then type the command again: ${inContext(retainLine(...volumes), place)}`];
+function keepLines({ keep }: KubectlVerdict, place: KubectlWrite): string[] {
+  if (keep === undefined) return ['see what is in danger, and how to keep it: drctl audit --help'];
+  return [`keep the disks, and then type the command again: ${inContext(keep, place)}`];
 }
 
 function refusal(code: string, why: readonly string[], nextSteps: readonly string[]): DrctlError {

@@ -65,6 +65,11 @@ export function wire(options: WireOptions): Toolbox {
   };
 }
 
+/** The kubectl that the person has installed. */
+export function ownKubectl() {
+  return import('../world/kubectl.ts');
+}
+
 /** The same host, which also says at a webhook that a question waits. */
 export async function notifyAt(address: string | undefined, host: Host): Promise<Host> {
   if (address === undefined) return host;

@@ -25,7 +25,7 @@ export function wasThere(before: readonly Duplicate[], now: readonly Duplicate[]
 
 /** A cluster is named by the folder at which it begins. With another bootstrap that can be a folder further down, or up. */
 function isOneCluster(one: string, other: string): boolean {
-  return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
+  return `/${one}/`.includes(`/${other}/`) || `/${other}/`.includes(`/${one}/`);
 }
 
 /** A finding may be headed by an object that collided before. Then it says what is new: other objects, or other places. */

@@ -19,6 +19,8 @@ export interface ExpectedClaim {
   readonly annotations?: Readonly<Record<string, string>>;
   /** The PersistentVolume that a dump of the claim names: it was on that. */
   readonly wasOn?: string;
+  /** The PersistentVolume whose dump names the claim. */
+  readonly dumpedOn?: string;
   /** Where two volumes answer to the claim: the one that a person chose, as EC2 id, handle or PV name. */
   readonly chosen?: string;
   /** Its earlier name, with the namespace, by which that volume was chosen. */

@@ -32,3 +32,13 @@ export function dumpedClaimsIn(objects: readonly KubeObject[], fallback?: string
       return [{ namespace, name, volume, ...definedOf({ disk: ec2VolumeIdOf(handle), handle }) }];
     });
 }
+
+/** By `namespace/name` of a claim: the PersistentVolume that it names in the manifests, or else the one that names it there. */
+export function volumesByClaim(objects: readonly KubeObject[], fallback: string): ReadonlyMap<string, string> {
+  const naming = objects.flatMap(({ kind, metadata: { namespace = fallback, name }, spec }) => {
+    const volume = kind === 'PersistentVolumeClaim' ? textAt(spec, 'volumeName') : undefined;
+    return volume ? [{ namespace, name, volume }] : [];
+  });
+  const all = [...dumpedClaimsIn(objects, fallback), ...naming];
+  return new Map(all.map(({ namespace, name, volume }) => [`${namespace}/${name}`, volume]));
+}

@@ -36,17 +36,22 @@ export function isProvisioned({ name, claim }: PvFacts): boolean {
 }
 
 /**
- * The claim asked for no volume by name, the volume was reserved for no claim, and Kubernetes brought them together because they fit. Without
- * an owner in the tags of its disk, nothing says whose data is on it. Each of the two bears the mark where it did not name the other
- * (kubernetes: pkg/controller/volume/persistentvolume/pv_controller.go, bindVolumeToClaim and bindClaimToVolume).
+ * Who gave the claim a volume that was reserved for no claim: Kubernetes, because they fit, or somebody who wrote its name into the claim.
+ * Without an owner in the tags of its disk, the cluster does not say whose data is on it. Each of the two bears a mark where it did not name
+ * the other (kubernetes: pkg/controller/volume/persistentvolume/pv_controller.go, bindVolumeToClaim and bindClaimToVolume).
+ *
+ * @returns Undefined where the volume was not free. Also where a backup has named it, or where it was made together with the claim.
  */
-export function isPicked(
-  { annotations }: Pick<ClaimFacts, 'annotations'>,
-  { boundByController }: PvFacts,
-  disk: CloudVolume | undefined,
-): boolean {
-  const isFree = boundByController !== undefined && annotations[BOUND_BY_CONTROLLER] !== undefined;
-  return isFree && disk?.madeFor.name === undefined;
+export function pickerOf(
+  { annotations, restoredBy }: Pick<ClaimFacts, 'annotations' | 'restoredBy'>,
+  { pv, cloud }: Pick<OwnVolume, 'pv'> & { readonly cloud: CloudVolume | undefined },
+  impactAt: string | undefined,
+): 'Kubernetes' | 'somebody' | undefined {
+  if (pv.boundByController === undefined || cloud?.madeFor.name !== undefined) return undefined;
+  if (annotations[BOUND_BY_CONTROLLER] !== undefined) return 'Kubernetes';
+  return restoredBy !== undefined || impactAt === undefined || isMadeAfter(pv.createdAt, impactAt)
+    ? undefined
+    : 'somebody';
 }
 
 /** Made after the incident start, from a snapshot: what a recovery brought back itself. It is in use, and its data is in that snapshot. */
@@ -96,25 +101,28 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   return [];
 }
 
-/** Unless a dump of the claim says that it was on this very volume. */
+/** Unless the manifests say that it was on this very volume. */
 function pickedProblem(
   { pv, cloud }: OwnVolume,
   live: ClaimFacts | undefined,
-  question: Question,
+  { claim, impactAt }: Question,
 ): Problem | undefined {
-  const { claim } = question;
-  const isKnown = claim.chosen !== undefined || claim.wasOn === pv.name;
-  if (
-    isKnown ||
-    !live ||
-    live.terminating ||
-    !isMadeAfter(live.createdAt, question.impactAt) ||
-    !isPicked(live, pv, cloud)
-  )
-    return undefined;
-  const told = claim.wasOn === undefined ? 'nothing says whose data is on it' : `the manifests say ${claim.wasOn}`;
-  const text = `claim ${claim.namespace}/${claim.name} was made after the incident start, and Kubernetes gave it ${pv.name}, a volume that was free: ${told}`;
-  return { code: 'new-claim', text };
+  const said = claim.wasOn ?? claim.dumpedOn;
+  if (claim.chosen !== undefined || said === pv.name) return undefined;
+  const isNew = live && !live.terminating && isMadeAfter(live.createdAt, impactAt);
+  const picker = isNew && pickerOf(live, { pv, cloud }, impactAt);
+  if (!picker) return undefined;
+  const name = `${claim.namespace}/${claim.name}`;
+  const text = `claim ${name} was made after the incident start, and ${picker} gave it ${pv.name}, a volume that was free`;
+  if (said === undefined) return { code: 'new-claim', text: `${text}: nothing says whose data is on it` };
+  return {
+    code: 'new-claim',
+    text: `${text}: the manifests say ${said}`,
+    next: [
+      `to put it on ${said}: --choose ${name}=${said}`,
+      `if ${pv.name} is right after all: --choose ${name}=${pv.name}`,
+    ],
+  };
 }
 
 /** Made with the name of a volume that it never got. */

@@ -1,4 +1,5 @@
-import { scaleObject } from '../changes/index.ts';
+import { retainLine } from '../model/retain-line.ts';
+import { deletionOf, scaleObject } from '../changes/index.ts';
 import { numberAt, textAt } from '../inventory/fields.ts';
 import type { Change, Consequence } from '../model/change.ts';
 import { DrctlError } from '../model/errors.ts';
@@ -12,8 +13,8 @@ export interface KubectlVerdict {
   readonly data: 'lost' | 'unknown' | 'safe';
   /** What the command does, as Changes with their consequences. drctl never sends them. */
   readonly changes: readonly Change[];
-  /** PersistentVolumes whose disks would go. With policy Retain they stay. */
-  readonly volumes: readonly string[];
+  /** The command that keeps the disks that would go. Absent where none would. */
+  readonly keep?: string;
 }
 
 /**
@@ -35,7 +36,8 @@ export async function judgeKubectl(
     const found = await tools.foresight(asked, world);
     const changes = asked.map((one, index) => ({ ...one, consequences: found[index] ?? [] }));
     const worst = (['lost', 'unknown'] as const).find((data) => found.flat().some((one) => one.data === data));
-    return { data: worst ?? 'safe', changes, volumes: await volumesOf(found.flat(), kube) };
+    const volumes = await volumesOf(found.flat(), kube);
+    return { data: worst ?? 'safe', changes, ...(volumes.length > 0 && { keep: retainLine(...volumes) }) };
   } finally {
     await close();
   }
@@ -69,18 +71,9 @@ function refOf({ apiVersion, kind, metadata: { name, namespace, uid = '' } }: Ku
 
 function changeOf(live: KubeObject, does: KubectlWrite['does']): Change {
   const object = refOf(live);
-  if (does.verb === 'scale')
-    return scaleObject({ object, from: numberAt(live, 'spec', 'replicas') ?? 1, to: does.replicas });
-  // not by `deleteObject`, which refuses what drctl itself never deletes. A person may delete a PersistentVolume whose disk stays
-  const body = { uid: object.uid, ...(does.orphans && { propagation: 'Orphan' }) };
-  return {
-    kind: 'kube/delete',
-    object,
-    before: { metadata: { uid: object.uid } },
-    after: null,
-    risk: 'destructive',
-    body,
-  };
+  return does.verb === 'scale'
+    ? scaleObject({ object, from: numberAt(live, 'spec', 'replicas') ?? 1, to: does.replicas })
+    : deletionOf({ object, ...(does.orphans && { propagation: 'Orphan' }) });
 }
 
 async function volumesOf(consequences: readonly Consequence[], kube: KubeReader): Promise<string[]> {

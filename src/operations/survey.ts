@@ -19,6 +19,8 @@ export interface SurveyRequest extends GivenImpact {
 export interface SurveyedVolume extends InventoryRow, DiskVerdict {
   /** Whether the claim of this row is bound to it now. */
   readonly claimIsOnIt: boolean;
+  /** That claim is being deleted: it goes when its last pod ends. */
+  readonly claimIsLeaving: boolean;
 }
 
 /** What survived: every volume in scope, with its claim, its disk, and on what look that rests. Reads only. */
@@ -46,10 +48,12 @@ export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openW
     const when = { copies, later, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
     const verdicts = verdictsOf(rows, found, when);
     const strayed = new Set(found.strayed?.map(({ name }) => name));
+    const leaving = new Set(found.claims.flatMap(({ terminating, volumeName }) => (terminating ? [volumeName] : [])));
     return rows.map((row, index) => ({
       ...row,
       ...(verdicts[index] as DiskVerdict),
       claimIsOnIt: row.phase.startsWith('Bound') && !strayed.has(row.pv),
+      claimIsLeaving: leaving.has(row.pv),
     }));
   } finally {
     await close();

@@ -2,7 +2,7 @@ import type { ClaimFacts } from '../inventory/claim.ts';
 import { isUnfinished } from '../inventory/disks.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
-import { isPicked, isProvisioned } from '../inventory/new-volumes.ts';
+import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
@@ -95,15 +95,24 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
       text: `Claim ${name} is on ${pv.name}, and not on ${choice}, which a person has chosen for it`,
       look,
     };
-  if (isYoung(claim.createdAt ?? '', at) && isPicked(claim, pv, at.disks?.get(id ?? ''))) {
-    const text = `Claim ${name} was made after the disaster, and Kubernetes gave it ${pv.name}, a volume that was free. Nothing says whose data is on it: look into it`;
-    return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
-  }
+  const picked = onFreeVolume(claim, pv, at);
+  if (picked) return picked;
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
   const other = found.text === OLD ? besideAnother(claim, pv, at) : undefined;
   if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
   const disk = at.disks?.get(id ?? '');
   return ofAnotherLife(claim, pv, at) ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
+}
+
+/** An old volume is not the claim's own only because the two are bound now. */
+function onFreeVolume(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
+  const name = `${claim.namespace}/${claim.name}`;
+  const said = at.paired.get(name);
+  const picker = pickerOf(claim, { pv, cloud: at.disks?.get(diskOf(pv)) }, at.since);
+  if (!picker || !isYoung(claim.createdAt ?? '', at) || said === pv.name || at.chosen.has(name)) return undefined;
+  const told = said === undefined ? 'Nothing says whose data is on it' : `The manifests say ${said}`;
+  const text = `Claim ${name} was made after the disaster, and ${picker} gave it ${pv.name}, a volume that was free. ${told}. Look into it. If it is right: --choose ${name}=${pv.name}`;
+  return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
 }
 
 /** A choice names a PersistentVolume, its disk, its earlier claim, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */

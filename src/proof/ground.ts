@@ -60,6 +60,8 @@ export interface Ground {
   readonly lost: readonly string[];
   /** By the name of a claim: the disk that a PersistentVolume of the manifests gives it. */
   readonly dumped: ReadonlyMap<string, string>;
+  /** By `namespace/name` of a claim: the PersistentVolume that the manifests give it. */
+  readonly paired: ReadonlyMap<string, string>;
   /** Claims whose volume a person has chosen, whatever the tags say. */
   readonly chosen: ReadonlySet<string>;
   /** What a person has named for a claim with `--choose`. */
@@ -88,6 +90,7 @@ export interface Indexed extends Pick<
   | 'foreign'
   | 'lost'
   | 'dumped'
+  | 'paired'
   | 'chosen'
   | 'choices'
   | 'givenUp'

@@ -1,5 +1,5 @@
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
-import { type DumpedClaim, dumpedClaimsIn } from '../inventory/dumped-claims.ts';
+import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/dumped-claims.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
@@ -28,6 +28,8 @@ export interface FromManifests {
   readonly volumes: readonly string[];
   /** The claims that these name. */
   readonly dumped: readonly DumpedClaim[];
+  /** The PersistentVolume that they give each claim, by `namespace/name`. A claim without a namespace is in the given one. */
+  readonly pairedIn: (namespace: string) => ReadonlyMap<string, string>;
   /** Claims of which they have a VolumeSnapshot. Without a namespace where the manifest names none. */
   readonly snapshotted: readonly { readonly namespace: string | undefined; readonly name: string }[];
   /** Some pod of them mounts a claim. */
@@ -63,6 +65,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     ),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
     dumped: dumpedClaimsIn(objects),
+    pairedIn: (namespace) => volumesByClaim(objects, namespace),
     snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {
       const name = textAt(spec, 'source', 'persistentVolumeClaimName');
       return kind === 'VolumeSnapshot' && name !== undefined ? [{ namespace, name }] : [];

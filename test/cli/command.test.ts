@@ -73,7 +73,7 @@ describe('a command names the place that this process was given', () => {
     for (const other of ['kubectl get pods', 'drctl duplicates .']) expect(wrapped(other, 80)).toEqual([other]);
   });
 
-  test.each(Object.entries(COMMANDS).filter(([name]) => !['capture', 'completion'].includes(name)))(
+  test.each(Object.entries(COMMANDS).filter(([name]) => !['capture', 'completion', 'if-safe'].includes(name)))(
     '%s takes them',
     (_, command) => {
       expect(Object.keys(command.flags)).toEqual(expect.arrayContaining(['state', 'config']));

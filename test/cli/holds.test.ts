@@ -110,3 +110,9 @@ it('names what a run has switched off without a mark, until the run has switched
   expect(shown(scale('kafka', 3, 0), scale('kafka', 0, 3))).toBe('');
   expect(shown(scale('kafka', 3, 2))).toBe('');
 });
+
+it('starts workloads before the deployers', () => {
+  const start = 'drctl if-safe kubectl --context prod scale statefulset/db --replicas=1';
+  const holds = [command, start].map((one) => ({ object: 'Deployment a/b', by: 'prod/stop', own: true, command: one }));
+  expect(holdsText({ target: 'prod', holds, unseen: [] }, 100)).toContain(`${start}\n${command}\n`);
+});

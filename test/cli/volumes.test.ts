@@ -41,3 +41,12 @@ test.each([
   expect(text).toContain(`THE PERSISTENTVOLUME IS BEING DELETED  ${row.claim}.`);
   expect(text.endsWith(end)).toBe(true);
 });
+
+test.each([
+  ['Retain', false],
+  ['Delete', true],
+])('it names a claim that is being deleted, under %s', (policy, isLost) => {
+  const text = volumesText([{ ...row, policy, claimIsLeaving: true }], 200);
+  expect(text).toContain(`THE CLAIM IS BEING DELETED  ${row.claim}.`);
+  expect(text.includes('keep-volumes')).toBe(isLost);
+});

@@ -49,7 +49,7 @@ it('finds whatever drctl holds by the marks on it, with who, since when and what
   ];
   const start = 'drctl run end-protection --target east';
   const scale =
-    'kubectl --kubeconfig /k --context east -n ns scale statefulset/db --replicas=3 # once "drctl volumes" shows each claim on the volume with its data';
+    'drctl if-safe kubectl --kubeconfig /k --context east -n ns scale statefulset/db --replicas=3 # once "drctl volumes" shows each claim on the volume with its data';
   expect(await lookAt(stillWorld({ objects }))).toEqual({
     target: 'east',
     unseen: [],
@@ -90,7 +90,7 @@ it('quotes what somebody has written on an object: the command is copied', async
   const objects = [held('StatefulSet', 'db', { 'drctl/rebind-replicas': '3; reboot' }, { replicas: 0 })];
   const [hold] = (await lookAt(stillWorld({ objects }))).holds;
   expect(hold?.command).toMatch(
-    /^kubectl --kubeconfig \/k --context east -n ns scale statefulset\/db '--replicas=3; reboot' #/,
+    /^drctl if-safe kubectl --kubeconfig \/k --context east -n ns scale statefulset\/db '--replicas=3; reboot' #/,
   );
 });
 

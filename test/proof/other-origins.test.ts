@@ -150,3 +150,14 @@ it.each([
   expect(wrongIn(found)).toEqual(wrong);
   expect(JSON.stringify(found)).not.toMatch(/restored|backup/);
 });
+
+it.each([
+  ['no volume', undefined, [expect.stringContaining('Nothing says whose data is on it')]],
+  ['another volume', 'other', [expect.stringContaining('The manifests say other')]],
+  ['this volume', 'pv-0', []],
+])('somebody has put a new claim on a free volume, and the manifests name %s', async (_, volumeName, doubts) => {
+  const free = { driver: 'driver.longhorn.io', handle: 'own', boundByController: true };
+  const objects = [claim, pvObject({ claim: 'shop/data-db-0', uid: 'new', phase: 'Bound', ...free }), ...running];
+  const files = [{ path: '/m/claim.json', text: JSON.stringify(claimObject({ name: 'data-db-0', volumeName })) }];
+  expect(wrongIn(await look({ objects, files }, ['/m']))).toEqual(doubts);
+});

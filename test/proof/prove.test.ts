@@ -302,9 +302,9 @@ describe('the last look', () => {
     expect(wrongIn(await look(world({})))).toEqual([expect.stringContaining('Nothing says whose data is on it')]);
     const own = { ...SHOP, 'kubernetes.io/created-for/pvc/name': 'data-db-0' };
     expect(wrongIn(await look(world(own)))).toEqual([]);
-    // the claim named its volume: somebody knew
+    // the claim named its volume, and whoever wrote that may have mixed them up
     const named = { ...late, metadata: { ...late.metadata, annotations: {} } };
-    expect(wrongIn(await look(world({}, named)))).toEqual([]);
+    expect(wrongIn(await look(world({}, named)))).toEqual([expect.stringContaining('somebody gave it pv-0')]);
   });
 
   it('names volumes that were set aside, and that somebody has deleted since', async () => {

@@ -1,6 +1,7 @@
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
+import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Operator } from '../../inventory/operators/operator.ts';
 import { definedOf } from '../../inventory/persistent-volume.ts';
@@ -26,10 +27,11 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
   for (const claim of manifests.flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
     claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
-  return [...claims.values()].map((claim) => {
-    const chosen = sources.choose?.[claim.name];
-    return chosen === undefined ? claim : { ...claim, chosen };
-  });
+  const dumped = volumesByClaim(manifests, namespace);
+  return [...claims.values()].map((claim) => ({
+    ...claim,
+    ...definedOf({ chosen: sources.choose?.[claim.name], dumpedOn: dumped.get(`${namespace}/${claim.name}`) }),
+  }));
 }
 
 /** An operator makes the claims of its databases itself: volumes name them. Each gets what the operator looks for, unless it has it. */

@@ -3,7 +3,7 @@ import type { ClaimFacts } from '../../inventory/claim.ts';
 import { unsaidZone } from '../../inventory/placement.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import type { ClaimMarks, PvFacts } from '../../inventory/persistent-volume.ts';
-import { retainLine } from '../next.ts';
+import { retainLine } from '../../model/retain-line.ts';
 import type { Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
 import { dropMarks, giveMarks, lostMarks, marksOf, noteMarks } from './claim-marks.ts';

@@ -10,7 +10,8 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { retainAllLine, SAY_IMPACT } from '../next.ts';
+import { retainAllLine } from '../../model/retain-line.ts';
+import { SAY_IMPACT } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import { expectedClaimsOf } from './expected-claims.ts';

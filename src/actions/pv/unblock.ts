@@ -7,7 +7,8 @@ import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
-import { retainAllLine, retainLine, showLine, snapshotsLine, snapshotsOf } from '../next.ts';
+import { retainAllLine, retainLine } from '../../model/retain-line.ts';
+import { showLine, snapshotsLine, snapshotsOf } from '../next.ts';
 import { renamedLines } from './earlier-names.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */

@@ -3,6 +3,7 @@ import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
+import { retainLine } from '../../model/retain-line.ts';
 import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { Evidence } from '../../model/question.ts';
@@ -71,7 +72,7 @@ export function refusalBeside(
 /** Velero waits for such a PersistentVolume to go, by default for ten minutes (velero: pkg/restore, `shouldRestore`). */
 function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
   const names = unused.map(({ name }) => name).join(' ');
-  const retain = `kubectl patch pv ${names} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+  const retain = retainLine(...unused.map(({ name }) => name));
   return {
     effect: 'blocked',
     because: `an earlier restore has left ${counted(unused.length, 'PersistentVolume')} without a claim, made from backup ${unused[0]?.restoredFrom ?? ''}. Velero cannot restore a claim while its PersistentVolume is left`,

@@ -1,4 +1,4 @@
-import { retainAllLine } from '../../actions/next.ts';
+import { retainAllLine } from '../../model/retain-line.ts';
 import { dataOf } from '../../consequences/data.ts';
 import { isLeaving, type Thing } from '../../consequences/thing.ts';
 import type { Weakness } from '../../model/audit.ts';

@@ -69,7 +69,7 @@ function stoppedText({ target, holds, unseen }: StandingHolds, width: number, sh
       // Argo CD and Flux are not started while a workload is still stopped
       commands
         .filter((one) => !isResume(one))
-        .toSorted((a, b) => Number(a.startsWith('drctl')) - Number(b.startsWith('drctl'))),
+        .toSorted((a, b) => Number(a.startsWith('drctl run')) - Number(b.startsWith('drctl run'))),
       width,
     ),
     // A run that is not over starts them at its end. That stands last: on a small screen only the end is seen.

@@ -81,7 +81,7 @@ export function headline(left: string, right: string, { width, colour }: Look): 
 export function withHeadAgain(page: string, rows: number | undefined): string {
   const lines = page.trimEnd().split('\n');
   if (!rows || lines.length < rows) return page;
-  const at = lines.findIndex((line) => line.startsWith('drctl ') && !line.endsWith('\\'));
+  const at = lines.findIndex((line) => /^drctl (?!if-safe)/.test(line) && !line.endsWith('\\'));
   return `${page}\n${[lines[0], ...(at > 1 ? lines.slice(at - 1, at + 1) : [])].join('\n')}\n`;
 }
 

@@ -17,6 +17,11 @@ export function proofLines(findings: readonly Finding[], width: number): string[
       wrapped(text, width, `  ${MARKS[state].padEnd(4)} `, '       '),
     ),
     ...(left > 0 ? [`       and ${left} more: the report names them`] : []),
-    ...(look === undefined ? [] : ['Find the cause:', ...commandWrapped(look, width, '')]),
+    ...(look === undefined
+      ? []
+      : [
+          look.startsWith('drctl if-safe') ? 'If it is to run, start it:' : 'Find the cause:',
+          ...commandWrapped(look, width, ''),
+        ]),
   ];
 }

@@ -13,6 +13,7 @@ interface VolumeRow {
   readonly state: string;
   readonly because: string;
   readonly claimIsOnIt: boolean;
+  readonly claimIsLeaving?: boolean;
 }
 
 /** One line for each volume. Where that does not fit, the reason stands below it: a name or an id that is cut cannot be copied. */
@@ -57,13 +58,21 @@ function warnings(rows: readonly VolumeRow[], width: number): string[] {
     const more = which.length > NAMED ? ` and ${which.length - NAMED} more` : '';
     return which.length === 0 ? [] : ['', ...wrapped(`${label}  ${names.join(', ')}${more}.${then}`, width, '', '  ')];
   };
-  const isLost = leaving.some(({ policy }) => policy === 'Delete');
+  const going = rows.filter(({ claimIsLeaving }) => claimIsLeaving);
+  const isLost = (which: readonly VolumeRow[]): boolean => which.some(({ policy }) => policy === 'Delete');
   return [
     ...warn('NOT ON THE VOLUME WITH THE DATA', strays),
     ...warn(
       'THE PERSISTENTVOLUME IS BEING DELETED',
       leaving,
-      isLost ? ' Under policy Delete its disk can go too.' : '',
+      isLost(leaving) ? ' Under policy Delete its disk can go too.' : '',
+    ),
+    ...warn(
+      'THE CLAIM IS BEING DELETED',
+      going,
+      isLost(going)
+        ? ' Under policy Delete its disk goes when its pod ends. Keep the disk now, with the runbook keep-volumes.'
+        : '',
     ),
   ];
 }

@@ -41,7 +41,9 @@ it('offers the members of a renamed set their own disks, in one command', async 
 
 it('says how to correct the place that a volume of another driver asks for', async () => {
   const local = pvObject({ driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' });
-  expect(await adviceIn({ objects: [nodeObject(), local] })).toContain('kubectl replace --force -f pv-0.yaml');
+  expect(await adviceIn({ objects: [nodeObject(), local] })).toContain(
+    'kubectl delete pv pv-0 && kubectl create -f pv-0.yaml',
+  );
 });
 
 it('a step that it advises to add has all that a runbook asks of a step', () => {

@@ -100,7 +100,8 @@ it('a volume that Kubernetes gave to a new claim because it fitted is not taken 
   const pv = rbd({ phase: 'Bound', uid: 'new-uid', boundByController: true });
   const objects = [pv, claimObject({ annotations: PICKED })];
   expect(blockedBecause(await plan(objects))).toContain('nothing says whose data is on it');
-  expect((await plan([pv, claimObject()])).effect).toBe('satisfied');
+  expect(blockedBecause(await plan([pv, claimObject()]))).toContain('somebody gave it pv-0');
+  expect((await plan([rbd({ phase: 'Bound', uid: 'new-uid' }), claimObject()])).effect).toBe('satisfied');
   const choices = { 'shop/data-kafka-0': 'pv-0' };
   expect(changesIn(await plan(objects, input, { choices }))).toMatchObject([
     { body: { patch: { metadata: { annotations: { 'pv.kubernetes.io/bound-by-controller': null } } } } },
@@ -129,6 +130,18 @@ it('a dump of the claims says which volume each was on, where the volumes do not
   const crosswise = [...around, other, claimObject({ volumeName: 'other', annotations: PICKED })];
   const asked = await planIn(pvRebind, given, { objects: crosswise, files, noCloud: true }, { impactAt });
   expect(blockedBecause(asked)).toContain('a volume that was free: the manifests say freed');
+});
+
+it.each([
+  ['pv-0', 'satisfied'],
+  ['other', 'blocked'],
+])('somebody has put a claim on the free pv-0, and a dump of the volumes says %s: %s', async (name, effect) => {
+  const files = [{ path: '/m/pv.json', text: JSON.stringify(rbd({ name, phase: 'Bound' })) }];
+  const objects = [...around, rbd({ phase: 'Bound', uid: 'new-uid', boundByController: true }), claimObject()];
+  const given = { namespace: 'shop', manifests: '/m', claims: ['data-kafka-0'] };
+  const planned = await planIn(pvRebind, given, { objects, files, noCloud: true }, { impactAt });
+  expect(planned.effect).toBe(effect);
+  expect(JSON.stringify(planned).includes('--choose shop/data-kafka-0=other')).toBe(effect === 'blocked');
 });
 
 describe('claims that no manifest names', () => {
