@@ -100,7 +100,10 @@ function notFree(chosen: string, { namespace }: ExpectedClaim, { volumes, straye
   const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;
   const next =
     by.namespace === namespace
-      ? [look, 'if nothing does: give its volume policy Retain, delete that claim, and its disk is free']
+      ? [
+          look,
+          `if it is on the wrong disk: stop what uses it, then delete the claim, and its disk is free: ${commandLine(['kubectl', '-n', by.namespace, 'delete', 'pvc', by.name])}`,
+        ]
       : [look, 'that is data of another application: choose another volume, or one that is made from a snapshot of it'];
   return { code: 'held', text, next };
 }
