@@ -26,7 +26,7 @@ const NOT_SHOWN = {
 
 /** Commands that can delete data, and that `drctl if-safe` cannot judge. The program does not print them. */
 const NOT_JUDGED = {
-  'velero (?:backup|restore) (?:delete|create)|flux (?:resume|delete)|argocd app (?:sync|delete)|kubectl (?:replace|drain|rollout)':
+  'velero (?:backup|restore) (?:delete|create)|flux (?:resume|delete) (?:ks|kustomization|hr|helmrelease)|argocd app (?:sync|delete)|kubectl (?:replace|drain|rollout)':
     'a command of drctl, kubectl delete, or kubectl scale',
 };
 
