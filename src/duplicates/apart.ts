@@ -208,7 +208,7 @@ function memberIn(folder: string): string | undefined {
 /** The environment that both the path of an Application's file and its source name: by its path, its revision or its files of values. */
 function environmentOf(one: Manifest): string | undefined {
   const wordsOf = (path: string): string[] => path.split(/[^a-z\d]+/).filter((word) => ENVIRONMENT.test(word));
-  const values = JSON.stringify(one.deploys).match(/"valueFiles":\[[^\]]*/g) ?? [];
+  const values = JSON.stringify(one.deploys ?? {}).match(/"valueFiles":\[[^\]]*/g) ?? [];
   const places = targetOf(one)?.sources.map(({ path, targetRevision }) => `${path}/${targetRevision}`) ?? [];
   const read = new Set([...places, ...values].flatMap(wordsOf));
   return wordsOf(one.file).findLast((word) => read.has(word));

@@ -323,11 +323,11 @@ export function filledWithin<T extends Json>(value: T, variables: JsonObject): T
 
 /** `${NAME}` and `${NAME:=default}` of a text (Flux, "Post build variable substitution"); what is not known stays. */
 export function filledIn(text: string, variables: JsonObject): string {
-  return text.replaceAll(
-    VARIABLE,
-    (whole, name: string, otherwise?: string) =>
-      textOf(variables[name]) ?? (otherwise === undefined ? whole : filledIn(otherwise, variables)),
-  );
+  return text.replaceAll(VARIABLE, (whole, name: string, otherwise?: string) => {
+    const value = textOf(variables[name]);
+    // an empty value takes the default too (fluxcd/pkg, envsubst, `toDefault`)
+    return otherwise === undefined ? (value ?? whole) : value || filledIn(otherwise, variables);
+  });
 }
 
 /**

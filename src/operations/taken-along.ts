@@ -22,14 +22,18 @@ export async function withOwners(
   const inside = insideAmong(before.manifests);
   // an owner that is kept goes on pruning what leaves its folder
   const deleted = found.filter(({ guard }) => guard === undefined).map(({ manifest }) => manifest);
-  const owned = new Set(deleted.flatMap((manifest) => below(manifest).filter((one) => one !== manifest)));
+  const children = new Set(deleted.flatMap((manifest) => below(manifest).filter((one) => one !== manifest)));
+  // nothing goes with a FluxInstance, so what leaves the repository below it is judged by itself
+  const owned = allBelow(children, (one) => (syncedBy(one) ? [] : below(one)));
   // a Set and a Map also give what is added while they are read
-  for (const one of owned) for (const next of below(one)) owned.add(next);
   const reached = new Set([...owned, ...deleted.flatMap(inside)]);
   for (const one of reached) for (const next of [...below(one), ...inside(one)]) reached.add(next);
   const values = await valuesOf([...reached], before);
+  // a root is often defined below one of its own children. In such a circle the deletion begins where the owner stays
+  const beginsCircle = (one: Manifest): boolean =>
+    below(one).includes(one) || (!children.has(one) && allBelow(below(one), below).has(one));
   const isTop = ({ manifest }: Pruned): boolean =>
-    !owned.has(manifest) || judged.has(manifest) || below(manifest).includes(manifest);
+    !owned.has(manifest) || judged.has(manifest) || beginsCircle(manifest);
   const all = new Map(found.filter(isTop).map((one) => [one.manifest, one]));
   for (const { manifest, takes, guard } of all.values()) {
     if (guard !== undefined || (takes === undefined && !isSet(manifest)) || syncedBy(manifest)) continue;
@@ -49,6 +53,12 @@ export async function withOwners(
   return withNamespaces([...rows.values()].flatMap((same) => same.slice(0, 1))).toSorted(
     (a, b) => rankOf(a) - rankOf(b),
   );
+}
+
+function allBelow(first: Iterable<Manifest>, below: (one: Manifest) => readonly Manifest[]): Set<Manifest> {
+  const found = new Set(first);
+  for (const one of found) for (const next of below(one)) found.add(next);
+  return found;
 }
 
 /**

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { filledIn } from '../../src/duplicates/deployments.ts';
 import { commitIn, findingsOf, folderOf, manifest, reportIn, type Files } from './folder.ts';
 
 const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
@@ -71,4 +72,64 @@ it.each([
 `;
   const files = Object.fromEntries(['dev', 'stag', 'prod'].map((stage) => [`root-${stage}.yaml`, root(stage)]));
   expect(await findingsOf(files)).toEqual([expect.stringMatching(`^${certainty} Application`)]);
+});
+
+describe('a root that is defined below one of its own children', () => {
+  const circle: Files = {
+    'flux/cluster/ks.yaml': flux('cluster-apps', './apps'),
+    'flux/cluster/other.yaml': manifest('v1', 'Namespace', 'other'),
+    'flux/prod/other.yaml': manifest('v1', 'Namespace', 'other'),
+    'apps/kustomization.yaml': 'resources: [shop.yaml, flux.yaml]\n',
+    'apps/shop.yaml': flux('shop', './shop'),
+    'apps/flux.yaml': flux('flux-instance', './instance'),
+    'instance/flux.yaml': instance('flux/cluster'),
+    'shop/claim.yaml': claim,
+    'shop/settings.yaml': manifest('v1', 'ConfigMap', 'settings', 'shop'),
+  };
+  const namesIn = async (report: ReturnType<typeof after>) =>
+    (await report).changes?.pruned.map((one) => one.manifest.name);
+
+  it.each<[string, Files, string]>([
+    ['its child is deleted', {}, 'flux/cluster/ks.yaml'],
+    ['its child moves out of its folder', { 'flux/ks.yaml': flux('cluster-apps', './apps') }, 'flux/cluster/ks.yaml'],
+    ['it reads another folder', { 'instance/flux.yaml': instance('flux/prod') }, ''],
+    [
+      'it is dropped together with a claim',
+      { 'apps/kustomization.yaml': 'resources: [shop.yaml]\n' },
+      'shop/claim.yaml',
+    ],
+  ])('does not hide the loss of a claim when %s', async (_, change, removed) => {
+    expect(await namesIn(after(circle, change, removed))).toContain('data');
+  });
+
+  it('takes no claim along when it is dropped by itself', async () => {
+    const names = await namesIn(after(circle, { 'apps/kustomization.yaml': 'resources: [shop.yaml]\n' }));
+    expect(names?.toSorted()).toEqual(['flux', 'flux-instance']);
+  });
+
+  it('is followed in Argo CD too', async () => {
+    const app = (name: string): string => `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: ${name}, namespace: argocd, finalizers: [resources-finalizer.argocd.argoproj.io]}
+spec:
+  source: {repoURL: https://git.example/acme/ops, path: ${name}}
+  destination: {server: https://kubernetes.default.svc, namespace: argocd}
+`;
+    const files = {
+      'argocd/root.yaml': app('root'),
+      'root/platform.yaml': app('platform'),
+      'root/other.yaml': manifest('v1', 'Namespace', 'other'),
+      'platform/argocd.yaml': app('argocd'),
+      'platform/shop.yaml': app('shop'),
+      'shop/claim.yaml': claim,
+    };
+    expect(await namesIn(after(files, {}, 'root/platform.yaml'))).toContain('data');
+  });
+});
+
+it.each([
+  ['${CLAIM:=${APP}}', 'shop'],
+  ['data${CLAIM}', 'data'],
+])('with an empty variable, %s is %s', (text, filled) => {
+  expect(filledIn(text, { APP: 'shop', CLAIM: '' })).toBe(filled);
 });
