@@ -62,11 +62,17 @@ export const kubeDelete: ChangeKind = {
   repeat: 'repeatable',
   describe: ({ object }) => `${labelOf(object)}: delete`,
   command(change) {
-    const { uid, propagation } = bodyOf('kube/delete', change);
+    const { uid, propagation, proof } = bodyOf('kube/delete', change);
     // one word: kubectl takes a word after `--cascade` for the name of another object, and deletes in the background
     const cascade = propagation === undefined ? [] : [`--cascade=${propagation.toLowerCase()}`];
-    const check = `kubectl get ${kubectlTarget(change).map(quoted).join(' ')} --output jsonpath='{.metadata.uid}' # must be ${uid}`;
-    return `${check}\n${commandLine(['kubectl', 'delete', ...kubectlTarget(change), ...cascade])}`;
+    const kept = proof && 'volume' in proof ? [['persistentvolume', proof.volume]] : [];
+    return [
+      checkLine(kubectlTarget(change), '.metadata.uid', uid, 'this is another object by now'),
+      ...kept.map((volume) =>
+        checkLine(volume, '.spec.persistentVolumeReclaimPolicy', 'Retain', 'its disk is not kept'),
+      ),
+      commandLine(['kubectl', 'delete', ...kubectlTarget(change), ...cascade]),
+    ].join('\n');
   },
   permission: (change) => [kubePermission(change, 'delete')],
   async guard(change, world) {
@@ -87,6 +93,12 @@ export const kubeDelete: ChangeKind = {
   },
   leaves: (change) => keptVolume(change) ?? { settled: [change.object] },
 };
+
+/** `kubectl delete` has no precondition, so the script ends before it. */
+function checkLine(object: readonly string[], field: string, value: string, otherwise: string): string {
+  const get = commandLine(['kubectl', 'get', ...object, '--output', `jsonpath={${field}}`]);
+  return `[ "$(${get})" = ${quoted(value)} ] || { echo '${otherwise}' >&2; exit 7; }`;
+}
 
 function write(change: Change): KubeWrite {
   const { uid, propagation } = bodyOf('kube/delete', change);

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { consequenceLines } from '../engine/planning/foreseen.ts';
-import type { Change, Consequence } from '../model/change.ts';
+import type { Consequence } from '../model/change.ts';
 import { DrctlError, EXIT_CODES, isDrctlError } from '../model/errors.ts';
 import { inContext } from '../model/in-context.ts';
 import { type KubectlWrite, kubectlWriteOf } from '../model/kubectl-write.ts';
@@ -26,21 +26,21 @@ export async function ifSafeCommand(words: readonly string[]): Promise<number> {
   const verdict = await judgeKubectl({ context, kubeconfig, does }, objects, tools).catch((error: unknown) => {
     throw isDrctlError(error, CANNOT_SEE) ? refusal('CannotTell', [error.message], [ANYWAY]) : error;
   });
-  if (verdict.data === 'lost')
-    throw refusal('DataWouldBeLost', linesOf(verdict.changes, 'lost'), keepLines(verdict, write));
-  if (verdict.data === 'unknown') throw refusal('CannotTell', linesOf(verdict.changes, 'unknown'), [ANYWAY]);
+  if (verdict.data === 'lost') throw refusal('DataWouldBeLost', linesOf(verdict, 'lost'), keepLines(verdict, write));
+  if (verdict.data === 'unknown') throw refusal('CannotTell', linesOf(verdict, 'unknown'), [ANYWAY]);
   for (const line of consequenceLines(verdict.changes)) process.stderr.write(printable(`This ${line}.\n`));
   return EXIT_CODES[(await runKubectl(words.slice(1))) ? 'done' : 'failed'].code;
 }
 
-function linesOf(changes: readonly Change[], data: Consequence['data']): string[] {
+function linesOf({ changes, doubts }: KubectlVerdict, data: Consequence['data']): string[] {
   const only = changes.map((one) => ({
     ...one,
     consequences: one.consequences?.filter((each) => each.data === data) ?? [],
   }));
-  return consequenceLines(only).map((line) =>
+  const lines = consequenceLines(only).map((line) =>
     line.replace(/^(may )?also deletes?/, (_, may) => `it ${may ? 'may' : 'would'} delete`),
   );
+  return [...lines, ...doubts];
 }
 
 function keepLines({ keep }: KubectlVerdict, place: KubectlWrite): string[] {
@@ -49,6 +49,9 @@ function keepLines({ keep }: KubectlVerdict, place: KubectlWrite): string[] {
 }
 
 function refusal(code: string, why: readonly string[], nextSteps: readonly string[]): DrctlError {
-  const message = ['Nothing was changed.', ...why.map((line) => `${capitalised(line)}.`)].join('\n');
+  const message = [
+    'Nothing was changed.',
+    ...why.map((line) => `${line.startsWith('drctl') ? line : capitalised(line)}.`),
+  ].join('\n');
   return new DrctlError(code, 'target', message, { exit: 'refused', nextSteps });
 }

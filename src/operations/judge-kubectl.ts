@@ -1,10 +1,13 @@
 import { retainLine } from '../model/retain-line.ts';
 import { deletionOf, scaleObject } from '../changes/index.ts';
-import { numberAt, textAt } from '../inventory/fields.ts';
+import { writtenBackOf } from '../inventory/deployed.ts';
+import { numberAt } from '../inventory/fields.ts';
+import { operatorOf } from '../inventory/operators/index.ts';
+import { pvFactsOf } from '../inventory/persistent-volume.ts';
 import type { Change, Consequence } from '../model/change.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { KubectlWrite } from '../model/kubectl-write.ts';
-import { labelOf, type ObjectRef } from '../model/object-ref.ts';
+import { groupOf, labelOf, type ObjectRef } from '../model/object-ref.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import type { Toolbox } from './toolbox.ts';
 
@@ -13,6 +16,8 @@ export interface KubectlVerdict {
   readonly data: 'lost' | 'unknown' | 'safe';
   /** What the command does, as Changes with their consequences. drctl never sends them. */
   readonly changes: readonly Change[];
+  /** What speaks against it beside its consequences: sentences without their full stop. */
+  readonly doubts: readonly string[];
   /** The command that keeps the disks that would go. Absent where none would. */
   readonly keep?: string;
 }
@@ -35,9 +40,18 @@ export async function judgeKubectl(
     const asked = objects.map((one) => changeOf(one, does));
     const found = await tools.foresight(asked, world);
     const changes = asked.map((one, index) => ({ ...one, consequences: found[index] ?? [] }));
-    const worst = (['lost', 'unknown'] as const).find((data) => found.flat().some((one) => one.data === data));
-    const volumes = await volumesOf(found.flat(), kube);
-    return { data: worst ?? 'safe', changes, ...(volumes.length > 0 && { keep: retainLine(...volumes) }) };
+    const all = found.flat();
+    const lost = await volumesOf(objectsWith('lost', all), kube);
+    const deleted = does.verb === 'delete' ? asked.map(({ object }) => object) : [];
+    const kept = await volumesOf([...deleted, ...objectsWith('kept', all)].filter(isClaim), kube);
+    const doubts = [...unknownKinds(objects), ...[...lost, ...kept].flatMap(writtenBack)];
+    const worst = (['lost', 'unknown'] as const).find((data) => objectsWith(data, all).length > 0);
+    return {
+      data: worst ?? (doubts.length > 0 ? 'unknown' : 'safe'),
+      changes,
+      doubts: [...new Set(doubts)],
+      ...(lost.length > 0 && { keep: retainLine(...new Set(lost.map(({ metadata }) => metadata.name))) }),
+    };
   } finally {
     await close();
   }
@@ -76,12 +90,43 @@ function changeOf(live: KubeObject, does: KubectlWrite['does']): Change {
     : deletionOf({ object, ...(does.orphans && { propagation: 'Orphan' }) });
 }
 
-async function volumesOf(consequences: readonly Consequence[], kube: KubeReader): Promise<string[]> {
-  const names = new Set<string | undefined>();
-  for (const { kind, name, namespace } of consequences.flatMap(({ data, object }) => (data === 'lost' ? object : []))) {
-    if (kind === 'PersistentVolume') names.add(name);
-    if (kind === 'PersistentVolumeClaim' && namespace !== undefined)
-      names.add(textAt(await kube.get({ apiVersion: 'v1', kind, name, namespace }), 'spec', 'volumeName'));
-  }
-  return [...names].filter((name) => name !== undefined);
+/** Those about which drctl gives advice. The rules have gaps for others: a namespace or a definition takes objects of operators along that nobody has read. */
+const KNOWN_KINDS: ReadonlySet<string> = new Set([
+  ...['/PersistentVolumeClaim', '/PersistentVolume', '/Pod', '/ReplicationController'],
+  ...['apps/StatefulSet', 'apps/Deployment', 'coordination.k8s.io/Lease', 'velero.io/Restore'],
+]);
+
+function unknownKinds(objects: readonly KubeObject[]): string[] {
+  return objects
+    .filter((one) => !KNOWN_KINDS.has(`${groupOf(one.apiVersion)}/${one.kind}`) && !operatorOf(one))
+    .map(({ kind }) => `drctl does not know all that depends on an object of kind ${kind}`);
+}
+
+/** A volume without a claim loses its disk as soon as its policy is Delete again. */
+function writtenBack(volume: KubeObject): string[] {
+  const { by } = writtenBackOf(volume) ?? {};
+  if (by === undefined) return [];
+  return [
+    `"${by}" has deployed PersistentVolume ${volume.metadata.name}, and can set its policy back to Delete. Then its disk goes. First write persistentVolumeReclaimPolicy: Retain into its manifest`,
+  ];
+}
+
+function objectsWith(data: Consequence['data'], consequences: readonly Consequence[]): ObjectRef[] {
+  return consequences.flatMap((one) => (one.data === data ? one.object : []));
+}
+
+function isClaim({ kind }: ObjectRef): boolean {
+  return kind === 'PersistentVolumeClaim';
+}
+
+/** The PersistentVolumes among these objects, and those of the claims among them. */
+async function volumesOf(objects: readonly ObjectRef[], kube: KubeReader): Promise<KubeObject[]> {
+  if (objects.length === 0) return [];
+  const labels = new Set(objects.map(labelOf));
+  const found = await kube.facts('v1', 'PersistentVolume', {}, (volume) => {
+    const { name, claim, phase } = pvFactsOf(volume);
+    const ofClaim = phase === 'Bound' && labels.has(`PersistentVolumeClaim ${claim?.namespace}/${claim?.name}`);
+    return ofClaim || labels.has(`PersistentVolume ${name}`) ? [volume] : [];
+  });
+  return found.flat();
 }

@@ -1,5 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { createObject, deleteObject } from '../../src/changes/index.ts';
 import { runCommand } from '../../src/changes/shell-command.ts';
 import type { Change } from '../../src/model/change.ts';
 import type { PlannedStep } from '../../src/model/plan.ts';
@@ -7,6 +11,18 @@ import { planCommands, planMarkdown, planPage, planText } from '../../src/cli/re
 import { claim, itemOf, KINDS, planOf, retain, richPlan, scaleDown, stepOf } from './samples.ts';
 
 const NOW = Date.parse('2026-11-21T03:40:00.000Z');
+
+/** Runs a script with a kubectl that does what `stub` says, in the context `first`. */
+function ran(script: string, stub: string, input = '') {
+  const folder = mkdtempSync(join(tmpdir(), 'drctl-script-'));
+  writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\n[ "$1" != config ] || exec echo first\n${stub}\n`, {
+    mode: 0o755,
+  });
+  const env = { PATH: `${folder}:${process.env['PATH']}` };
+  const ended = spawnSync('bash', ['-c', script], { input, encoding: 'utf8', env });
+  rmSync(folder, { recursive: true });
+  return ended;
+}
 
 describe('the plan', () => {
   const text = planText(richPlan(), KINDS, { width: 120, colour: false, now: NOW });
@@ -157,14 +173,7 @@ describe('the plan as commands', () => {
   it('looks where it is before it does anything, and stops elsewhere with exit 7', () => {
     expect(script.indexOf("= '5f3c9a9e-3a63-4e0c-9f47-a1b2c3d4e5f6' ] ||")).toBeGreaterThan(0);
     expect(script.indexOf('exit 7')).toBeLessThan(script.indexOf('kubectl patch'));
-    const elsewhere = `kubectl() { echo other; }\naws() { echo touched; }\n${script}`;
-    let status = 0;
-    try {
-      execFileSync('bash', [], { input: elsewhere, stdio: ['pipe', 'pipe', 'pipe'] });
-    } catch (error) {
-      status = (error as { status: number }).status;
-    }
-    expect(status).toBe(7);
+    expect(ran(script, 'echo other').status).toBe(7);
   });
 
   it('asks where the runbook asks, and says in comments what it cannot know', () => {
@@ -176,8 +185,7 @@ describe('the plan as commands', () => {
 
   const runWith = (answer: string, ...steps: PlannedStep[]) => {
     const plan = planOf([{ id: 'p', title: 'P', needs: [], steps }], { target: { name: 't', class: 'sandbox' } });
-    const text = `kubectl() { echo touched; }\n${planCommands(plan, KINDS)}`;
-    return spawnSync('bash', ['-c', text], { input: `${answer}\n`, encoding: 'utf8' });
+    return ran(planCommands(plan, KINDS), 'echo touched', `${answer}\n`);
   };
 
   it.each(['unknown', 'blocked'] as const)('does not pass a step that is %s without a yes', (effect) => {
@@ -192,8 +200,42 @@ describe('the plan as commands', () => {
     const steps = [stepOf('stop', { items: [itemOf('a', retain('a')), itemOf('b', atHub)] })];
     const plan = planOf([{ id: 'p', title: 'P', needs: [], steps }], { target: { name: 't', class: 'sandbox' } });
     const text = planCommands(plan, KINDS, { kubeconfig: '/a b/hub', context: 'hub' });
-    const { stdout } = spawnSync('bash', ['-c', `kubectl() { echo "$@"; }\n${text}`], { encoding: 'utf8' });
-    expect(stdout).toMatch(/^patch \S+ a .*\n--kubeconfig \/a b\/hub --context hub patch \S+ app .*\n$/);
+    const { stdout } = ran(text, 'echo "$@"');
+    expect(stdout).toMatch(
+      /^--context first patch \S+ a .*\n--context first --kubeconfig \/a b\/hub --context hub patch \S+ app .*\n$/,
+    );
+  });
+
+  const scriptOf = (change: Change): string => {
+    const steps = [stepOf('one', { items: [itemOf('a', change)] })];
+    return planCommands(
+      planOf([{ id: 'p', title: 'P', needs: [], steps }], { target: { name: 't', class: 'sandbox' } }),
+      KINDS,
+    );
+  };
+  const inShop = { endpoint: 'cluster', apiVersion: 'v1', namespace: 'shop', name: 'data' } as const;
+
+  it.each([
+    ['u-1', 'Retain', 0],
+    ['u-2', 'Retain', 7],
+    ['u-1', 'Delete', 7],
+  ])('deletes only the claim that was planned, while its disk is kept: %s, %s', (uid, policy, status) => {
+    const object = { ...inShop, kind: 'PersistentVolumeClaim', uid: 'u-1' };
+    const text = scriptOf(deleteObject({ object, proof: { volume: 'pv-1', uid: 'p', policy: 'Retain' } }));
+    const ended = ran(text, `case "$*" in *uid*) echo ${uid};; *Policy*) echo ${policy};; *) echo "$3";; esac`);
+    expect(ended).toMatchObject({ status, stdout: status === 0 ? 'delete\n' : '' });
+  });
+
+  it('gives kubectl the way to delete in one word', () => {
+    const object = { ...inShop, apiVersion: 'apps/v1', kind: 'StatefulSet', uid: 'u-1' };
+    expect(scriptOf(deleteObject({ object, propagation: 'Orphan' }))).toContain(' --cascade=orphan\n');
+  });
+
+  it('leaves a Secret to a person, since it has none of its values', () => {
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'data', namespace: 'shop' }, data: {} };
+    const text = scriptOf(createObject({ endpoint: 'cluster', manifest: object }));
+    expect(ran(text, 'echo touched', 'yes\n')).toMatchObject({ status: 0, stdout: '' });
+    expect(ran(text, 'echo touched', 'no\n').status).toBe(3);
   });
 
   it('says what a change may delete, and asks, before it makes it', () => {

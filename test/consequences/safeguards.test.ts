@@ -15,6 +15,11 @@ test.each<[string, JsonObject, JsonObject]>([
     { webhooks: [] },
   ],
   [
+    'admissionregistration.k8s.io/v1 MutatingWebhookConfiguration dead',
+    { webhooks: [{ name: 'claims' }] },
+    { webhooks: [] },
+  ],
+  [
     'kyverno.io/v1 ClusterPolicy keep-claims',
     { spec: { validationFailureAction: 'Enforce', rules: [{ name: 'claims' }] } },
     { spec: { rules: [{ name: 'claims', exclude: { any: [{ resources: { namespaces: ['shop'] } }] } }] } },

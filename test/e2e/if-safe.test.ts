@@ -95,6 +95,24 @@ describe.skipIf(missing !== undefined)('a kubectl command that drctl prints', { 
     expect(await claimsIn('docs')).toBe('Bound Bound');
   });
 
+  test('does not pass a kind of which it cannot know what depends on it', async () => {
+    assertCode(await printed('kubectl create namespace storage'), 0);
+    const refused = await printed('kubectl delete namespace storage');
+    assertCode(refused, 7);
+    expect(refused.stderr).toMatch(/^CANNOT TELL[^]*kind Namespace/);
+  });
+
+  test('does not trust a policy that a deployer can set back', async () => {
+    await laySet('news');
+    const volume = (await printed('kubectl -n news get pvc data-db-0 -o jsonpath={.spec.volumeName}')).stdout;
+    const metadata = { labels: { 'kustomize.toolkit.fluxcd.io/name': 'volumes' } };
+    const patch = JSON.stringify({ metadata, spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    assertCode(await printed(`kubectl patch pv ${volume} -p '${patch}'`), 0);
+    const refused = await printed('kubectl -n news delete pvc data-db-0 --wait=false');
+    assertCode(refused, 7);
+    expect(refused.stderr).toContain('can set its policy back to Delete');
+  });
+
   test('fails where kubectl does', async () => {
     assertCode(await printed('kubectl -n wiki delete pvc misspelt'), 1);
     assertCode(await printed('kubectl -n wiki scale sts db --replicas=3', undefined, 'sandbox-viewer'), 1);

@@ -242,7 +242,7 @@ function tooLate(namespace: string, leaving: readonly KubeObject[]): Planned {
 /** Client-side apply removes all labels of an object when its manifest loses the last one, or says `labels: null`. */
 const IN_GIT = `If these objects are in Git, put the label ${GUARDED}: "true" there too: Kubernetes now refuses a sync that would drop it`;
 
-const REMOVAL = `To remove the guard, first keep the disks (drctl run keep-volumes), and mend what "drctl audit" calls postponed or orphan. Then: kubectl delete ${POLICY.toReversed()
+const REMOVAL = `To remove the guard, first keep the disks (drctl run keep-volumes), and mend what "drctl audit" calls postponed or orphan. drctl cannot tell what else the guard holds back, so this command stops, and says how to go on: kubectl delete ${POLICY.toReversed()
   .map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`)
   .join(' ')}`;
 

@@ -3,7 +3,7 @@ import { commandLine, inQuotes } from '../../model/quote.ts';
 import { isHole, type Change } from '../../model/change.ts';
 import { shortDigest } from '../../model/digest.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
-import { objectKeyOf } from '../../model/object-ref.ts';
+import { labelOf, objectKeyOf } from '../../model/object-ref.ts';
 import { changesOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import type { ClusterAccess, ClusterIdentity } from '../../model/target.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
@@ -23,10 +23,11 @@ export function planCommands(plan: Plan, kinds: ReadonlyMap<string, ChangeKind>,
     ...comment(
       `${plan.runbook.name} on ${plan.target.name} (${plan.target.class}), plan ${shortDigest(plan.digest)}, by drctl ${plan.drctl}`,
     ),
-    ...comment('Read it, then run it line by line: nothing here looks again, waits or checks as drctl would.'),
+    ...comment('Read it, then run it line by line. It does not wait or look again as drctl would.'),
     ...(plan.impactAt === undefined ? [] : comment(`Incident start: ${momentText(plan.impactAt)}`)),
     'set -euo pipefail',
     ...ASK,
+    ...ONE_CONTEXT,
     ...rightCluster(plan),
     ...(hub ? hubLines(hub, plan.target.identity?.argocd) : []),
     ...plan.phases.flatMap((phase) => [
@@ -47,7 +48,13 @@ interface Script {
 
 const ASK = ['', 'ask() { read -r -p "$1 [yes/no] " answer; [ "$answer" = yes ] || exit 3; }'];
 
-/** The right cluster, or nothing (promise 6): `kubectl` here is whatever the shell makes it. */
+/** Somebody may switch the context in another terminal while the script waits at a question. */
+const ONE_CONTEXT = [
+  'context=$(command kubectl config current-context 2>/dev/null || true)',
+  'kubectl() { command kubectl --context "$context" "$@"; }',
+];
+
+/** The right cluster, or nothing (promise 6): the script may run on a machine that has the cluster under another name. */
 function rightCluster({ target }: Plan): string[] {
   const { identity } = target;
   if (!identity) return ['', ...comment(`Who answers at ${target.name} was not read: look before you type.`)];
@@ -137,7 +144,16 @@ function changeLines(change: Change, { kinds, hasHub }: Script): string[] {
   const head = comment(`${headlineOf(change, kinds)}${risk}`);
   if (!kind) return [...head, ...comment(`no command is known for ${change.kind}`)];
   const isAtHub = hasHub && change.object.endpoint === 'argocd';
-  const command = isAtHub ? kind.command(change).replaceAll(/^kubectl /gm, `${HUB} `) : kind.command(change);
+  const command = isAtHub
+    ? kind.command(change).replaceAll(/(?<=^|^\[ "\$\()kubectl /gm, `${HUB} `)
+    : kind.command(change);
+  // drctl shows no value of a Secret
+  if (change.object.kind === 'Secret' && command.includes('<not shown>'))
+    return [
+      ...head,
+      ...comment(command),
+      `ask ${inQuotes(`${labelOf(change.object)} has NO command here. Apply it from your manifests in another terminal. Is that done?`)}`,
+    ];
   if (!holds(change.body)) return command.startsWith('#') ? command.split('\n') : [...head, ...command.split('\n')];
   // A value in it will be made by a command above: to be filled in by hand, so it must not run as it stands.
   return [...head, ...comment('fill in what is only known after an earlier command, then run:'), ...comment(command)];

@@ -5,7 +5,7 @@ import { isKind, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-applications.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
 import { goesWith } from './goes-with.ts';
-import { keptByPods } from './kept-by-pods.ts';
+import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
 export interface HeldBack {
@@ -24,11 +24,11 @@ const ROLLOUT = 'a rollout or a scale-down';
 
 /** All of it in a cluster, as far as its disk would go too. */
 export function heldBackIn(view: ClusterView): HeldBack[] {
+  const leaving = new Set(claimsBeingDeleted(view));
   const claims = keptByPods(view).map((thing): HeldBack => {
-    const why =
-      thing.object.metadata.deletionTimestamp === undefined
-        ? 'Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)'
-        : 'The claim is Terminating, and goes when its pod is replaced';
+    const why = leaving.has(thing)
+      ? `The ${isTerminating(thing) ? 'claim is' : 'namespace of the claim is'} Terminating, and goes when its pod is replaced`
+      : 'Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)';
     return { thing, namespaces: [thing.object.metadata.namespace ?? ''], stuck: ROLLOUT, why };
   });
   const known = FOUND.get(view) ?? [...withoutClaim(view), ...toBePruned(view), ...toBeDeleted(view)];

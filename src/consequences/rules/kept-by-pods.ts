@@ -5,10 +5,23 @@ import { claimsOutside, deletesWhenScaled, membersOf } from './stateful-set-clai
 
 /** Claims that go as soon as their pods end: those that are being deleted, and those of members that a set no longer wants. */
 export function keptByPods(view: ClusterView): Thing[] {
-  const leaving = view.terminating().filter((one) => isKind(one, '', 'PersistentVolumeClaim'));
   const surplus = view
     .ofKind('apps', 'StatefulSet')
     .filter((set) => deletesWhenScaled(set) && (numberAt(set.object, 'status', 'replicas') ?? 0) > 0)
     .flatMap((set) => claimsOutside(set, membersOf(set), view));
-  return [...new Set([...leaving, ...surplus])];
+  return [...new Set([...claimsBeingDeleted(view), ...surplus])];
+}
+
+/** Kubernetes deletes the pods of a namespace first, and marks its claims only when those are gone (KEP 5080, ordered namespace deletion). */
+export function claimsBeingDeleted(view: ClusterView): Thing[] {
+  const terminating = view.terminating();
+  const marked = terminating.filter((one) => isKind(one, '', 'PersistentVolumeClaim'));
+  const going = new Set(
+    terminating.flatMap((one) => (isKind(one, '', 'Namespace') ? `${one.endpoint} ${one.object.metadata.name}` : [])),
+  );
+  if (going.size === 0) return marked;
+  const inside = view
+    .ofKind('', 'PersistentVolumeClaim')
+    .filter(({ endpoint, object }) => going.has(`${endpoint} ${object.metadata.namespace}`));
+  return [...new Set([...marked, ...inside])];
 }

@@ -10,6 +10,8 @@ const GUARDS: Readonly<Record<string, string>> = {
   ValidatingAdmissionPolicy: 'spec',
   ValidatingAdmissionPolicyBinding: 'spec',
   ValidatingWebhookConfiguration: 'webhooks',
+  // one that fails, or whose server is gone, refuses too
+  MutatingWebhookConfiguration: 'webhooks',
   ResourceQuota: 'spec',
 };
 

@@ -7,6 +7,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { heldBackIn } from './held-back.ts';
+import { claimsBeingDeleted } from './kept-by-pods.ts';
 import { afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
 import { claimsOutside, membersOf } from './stateful-set-claims.ts';
 
@@ -120,13 +121,10 @@ function labelsOf({ object }: Thing): Readonly<Record<string, string>> {
 }
 
 function leavingClaims(was: Thing, is: Thing | undefined, view: ClusterView): Thing[] {
-  const leaving = view
-    .ofKind('', 'PersistentVolumeClaim')
-    .filter(
-      ({ endpoint, object: { metadata } }) =>
-        endpoint === was.endpoint && (isKind(was, '', 'Node') || metadata.namespace === was.object.metadata.namespace),
-    )
-    .filter(({ object }) => object.metadata.deletionTimestamp !== undefined);
+  const leaving = claimsBeingDeleted(view).filter(
+    ({ endpoint, object: { metadata } }) =>
+      endpoint === was.endpoint && (isKind(was, '', 'Node') || metadata.namespace === was.object.metadata.namespace),
+  );
   if (leaving.length === 0) return [];
   // members that stay go on using their claims
   if (is && membersOf(is) > 0 && !isRestarted(was, is)) {
