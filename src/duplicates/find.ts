@@ -1,5 +1,6 @@
 import { dirname } from 'node:path/posix';
 import { whyOneCluster } from './cluster-names.ts';
+import { labelOf } from './deployments.ts';
 import { clusterNameOf, hasPlainName, homeOf, identityOf, isArgoObject, type Surroundings } from './identity.ts';
 import { isManaged } from './managed.ts';
 import type { Manifest, Owner } from './manifest.ts';
@@ -36,13 +37,25 @@ export interface Collision {
 export function findCollisions(manifests: readonly Manifest[], surroundings: Surroundings): Collision[] {
   const variants = variantsOf(manifests, surroundings);
   const { scopes } = surroundings;
-  return eachOnce([
+  const all = eachOnce([
     ...sharedNames(manifests, surroundings).flatMap((members) => [
       ...collisionsAmong(members, variants),
       ...acrossNamespaces(members, variants, scopes),
     ]),
     ...acrossClusters(manifests, surroundings, variants),
   ]);
+  return withoutMade(all);
+}
+
+/** An ApplicationSet that two owners hold is one set, and makes each Application once. The finding is about the set. */
+function withoutMade(collisions: readonly Collision[]): Collision[] {
+  const sets = new Set(
+    collisions.flatMap(({ kind, manifests }) => (kind === 'ApplicationSet' ? manifests.map(labelOf) : [])),
+  );
+  return collisions.filter(({ manifests }) => {
+    const made = new Set(manifests.map(({ madeBy, file, ordinal }) => [madeBy, file, ordinal].join('\0')));
+    return made.size > 1 || !sets.has(manifests[0]?.madeBy ?? '');
+  });
 }
 
 /** Objects of two owners whose clusters may be one under two names. Most inputs have no such owners. */

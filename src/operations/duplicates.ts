@@ -86,7 +86,7 @@ export async function findDuplicates(input: DuplicatesInput, access: ManifestAcc
   const report = {
     ignored,
     unrendered,
-    notSeen: [...scan.notSeen, ...now.notSeen()],
+    notSeen: [...new Map([...scan.notSeen, ...now.notSeen()].map((one) => [JSON.stringify(one), one])).values()],
     objects,
     hasDeployer: scan.manifests.some((one) => one.deploys),
     unreadable: scan.unreadable,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { filledIn } from '../../src/duplicates/deployments.ts';
-import { commitIn, findingsOf, folderOf, manifest, reportIn, type Files } from './folder.ts';
+import { application, commitIn, findingsOf, folderOf, manifest, reportIn, type Files } from './folder.ts';
 
 const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
 const flux = (name: string, path: string): string =>
@@ -132,4 +132,17 @@ it.each([
   ['data${CLAIM}', 'data'],
 ])('with an empty variable, %s is %s', (text, filled) => {
   expect(filledIn(text, { APP: 'shop', CLAIM: '' })).toBe(filled);
+});
+
+it('an ApplicationSet that two owners hold is one finding, and its Application is none', async () => {
+  const set = `${manifest('argoproj.io/v1alpha1', 'ApplicationSet', 'shop', 'argocd')}spec:
+  generators: [{list: {elements: [{stage: prod}]}}]
+  template: {metadata: {name: "shop-{{stage}}"}, spec: {}}
+`;
+  const files = {
+    'old.yaml': application('old', 'apps'),
+    'new.yaml': application('new', 'apps'),
+    'apps/set.yaml': set,
+  };
+  expect(await findingsOf(files)).toEqual([expect.stringMatching(/^duplicate ApplicationSet argocd\/shop/)]);
 });
