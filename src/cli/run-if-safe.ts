@@ -27,6 +27,14 @@ export async function ifSafeCommand(words: readonly string[]): Promise<number> {
     throw isDrctlError(error, CANNOT_SEE) ? refusal('CannotTell', [error.message], [ANYWAY]) : error;
   });
   if (verdict.data === 'lost') throw refusal('DataWouldBeLost', linesOf(verdict, 'lost'), keepLines(verdict, write));
+  if (verdict.uses.length > 0) {
+    const first = new Set(verdict.uses.map(({ next }) => inContext(next, write)));
+    throw refusal(
+      'InUse',
+      verdict.uses.map(({ text }) => text),
+      [...first, 'Then type the command again.'],
+    );
+  }
   if (verdict.data === 'unknown') throw refusal('CannotTell', linesOf(verdict, 'unknown'), [ANYWAY]);
   for (const line of consequenceLines(verdict.changes)) process.stderr.write(printable(`This ${line}.\n`));
   return EXIT_CODES[(await runKubectl(words.slice(1))) ? 'done' : 'failed'].code;

@@ -114,7 +114,12 @@ function pickedProblem(
   if (!picker) return undefined;
   const name = `${claim.namespace}/${claim.name}`;
   const text = `claim ${name} was made after the incident start, and ${picker} gave it ${pv.name}, a volume that was free`;
-  if (said === undefined) return { code: 'new-claim', text: `${text}: nothing says whose data is on it` };
+  if (said === undefined)
+    return {
+      code: 'new-claim',
+      text: `${text}: nothing says whose data is on it`,
+      next: [`look into it. If it is right: --choose ${name}=${pv.name}`, `if another one is: --choose ${name}=VOLUME`],
+    };
   return {
     code: 'new-claim',
     text: `${text}: the manifests say ${said}`,

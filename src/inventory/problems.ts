@@ -92,19 +92,21 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   ];
 }
 
-function notFree(chosen: string, { namespace }: ExpectedClaim, { volumes, strayed = [] }: Survey): Problem {
+function notFree(chosen: string, { namespace, from }: ExpectedClaim, { volumes, strayed = [] }: Survey): Problem {
   const held = [...volumes, ...strayed].find((pv) => namesOfVolume(pv).includes(chosen));
   const by = held?.claim;
   if (!by) return { code: 'two-volumes', text: `the chosen ${chosen} is no volume of namespace ${namespace}` };
   const text = `the chosen ${chosen} is held by claim ${by.namespace}/${by.name}`;
   const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;
+  const free = `delete that claim, and its disk is free: ${commandLine(['kubectl', '-n', by.namespace, 'delete', 'pvc', by.name])}`;
+  const isEarlier = from === `${by.namespace}/${by.name}`;
   const next =
-    by.namespace === namespace
-      ? [
+    isEarlier || by.namespace === namespace
+      ? [look, `${isEarlier ? 'to move the data' : 'if it is on the wrong disk'}, ${free}`]
+      : [
           look,
-          `if it is on the wrong disk: stop what uses it, then delete the claim, and its disk is free: ${commandLine(['kubectl', '-n', by.namespace, 'delete', 'pvc', by.name])}`,
-        ]
-      : [look, 'that is data of another application: choose another volume, or one that is made from a snapshot of it'];
+          'if that is data of another application, choose another volume, or one that is made from a snapshot of it',
+        ];
   return { code: 'held', text, next };
 }
 

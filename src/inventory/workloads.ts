@@ -1,3 +1,4 @@
+import { commandLine } from '../model/quote.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { listAt, numberAt, textAt } from './fields.ts';
 import { definedOf } from './persistent-volume.ts';
@@ -80,4 +81,17 @@ function claimsMountedBy(volumes: readonly unknown[]): string[] {
 
 function hasKey(value: unknown, key: string): boolean {
   return typeof value === 'object' && value !== null && Object.hasOwn(value, key);
+}
+
+/** Its pods come back as long as their maker runs. A ReplicaSet has the name of its Deployment, and a hash. */
+export function stopLine(namespace: string, pod: string, owner: PodFacts['owner']): string {
+  const where = ['kubectl', '-n', namespace];
+  if (owner === undefined) return `stop it: ${commandLine([...where, 'delete', 'pod', pod])}`;
+  const maker =
+    owner.kind === 'ReplicaSet'
+      ? `deployment/${owner.name.replace(/-[^-]+$/, '')}`
+      : `${owner.kind.toLowerCase()}/${owner.name}`;
+  return ['ReplicaSet', 'Deployment', 'StatefulSet', 'ReplicationController'].includes(owner.kind)
+    ? `stop it: ${commandLine([...where, 'scale', maker, '--replicas=0'])}`
+    : `see what made it: ${commandLine([...where, 'get', maker])}`;
 }

@@ -9,6 +9,7 @@ import { DrctlError } from '../model/errors.ts';
 import type { KubectlWrite } from '../model/kubectl-write.ts';
 import { groupOf, labelOf, type ObjectRef } from '../model/object-ref.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { type Use, usesOf } from './in-use.ts';
 import type { Toolbox } from './toolbox.ts';
 
 export interface KubectlVerdict {
@@ -18,6 +19,8 @@ export interface KubectlVerdict {
   readonly changes: readonly Change[];
   /** What speaks against it beside its consequences: sentences without their full stop. */
   readonly doubts: readonly string[];
+  /** What would hold the deletion up. */
+  readonly uses: readonly Use[];
   /** The command that keeps the disks that would go. Absent where none would. */
   readonly keep?: string;
 }
@@ -50,6 +53,7 @@ export async function judgeKubectl(
       data: worst ?? (doubts.length > 0 ? 'unknown' : 'safe'),
       changes,
       doubts: [...new Set(doubts)],
+      uses: does.verb === 'delete' ? await usesOf(objects, kube) : [],
       ...(lost.length > 0 && { keep: retainLine(...new Set(lost.map(({ metadata }) => metadata.name))) }),
     };
   } finally {

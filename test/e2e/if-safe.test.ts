@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { inContext } from '../../src/model/in-context.ts';
+import { retainLine } from '../../src/model/retain-line.ts';
 import { whyNot } from '../sandbox/program/tools.ts';
 import { assertCode, type Ended, ended, Place } from './program.ts';
 
@@ -108,9 +109,24 @@ describe.skipIf(missing !== undefined)('a kubectl command that drctl prints', { 
     const metadata = { labels: { 'kustomize.toolkit.fluxcd.io/name': 'volumes' } };
     const patch = JSON.stringify({ metadata, spec: { persistentVolumeReclaimPolicy: 'Retain' } });
     assertCode(await printed(`kubectl patch pv ${volume} -p '${patch}'`), 0);
+    assertCode(await printed('kubectl -n news delete sts db --cascade=orphan && kubectl -n news delete pod db-0'), 0);
     const refused = await printed('kubectl -n news delete pvc data-db-0 --wait=false');
     assertCode(refused, 7);
     expect(refused.stderr).toContain('can set its policy back to Delete');
+  });
+
+  test('begins no deletion that would hang, and its own commands lead to the end', async () => {
+    await laySet('mail');
+    const keep = { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain' } } };
+    const volume = (await printed('kubectl -n mail get pvc data-db-0 -o jsonpath={.spec.volumeName}')).stdout;
+    assertCode(await printed(`kubectl -n mail patch sts db -p '${JSON.stringify(keep)}' && ${retainLine(volume)}`), 0);
+    const firstIn = (refused: Ended): string => /^IN USE[^]*?^(drctl .*)/m.exec(refused.stderr)?.[1] ?? refused.stderr;
+    const deleteClaim = firstIn(await printed(`kubectl delete pv ${volume}`));
+    const stop = firstIn(await pasted(deleteClaim));
+    expect(stop).toContain('scale statefulset/db --replicas=0');
+    assertCode(await pasted(stop), 0);
+    await expect.poll(async () => (await pasted(deleteClaim)).code, { timeout: 30_000 }).toBe(0);
+    await expect.poll(async () => (await printed(`kubectl delete pv ${volume}`)).code, { timeout: 30_000 }).toBe(0);
   });
 
   test('fails where kubectl does', async () => {

@@ -2,10 +2,16 @@ import type { ExpectedClaim, OwnVolume, Problem } from '../../inventory/candidat
 import type { Match } from '../../inventory/match.ts';
 import { isNewer } from '../../inventory/new-volumes.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
-import { ownsClaim, podFactsOf, setFactsOf, type PodFacts, type SetFacts } from '../../inventory/workloads.ts';
+import {
+  ownsClaim,
+  podFactsOf,
+  setFactsOf,
+  stopLine,
+  type PodFacts,
+  type SetFacts,
+} from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { Change } from '../../model/change.ts';
-import { commandLine } from '../../model/quote.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
@@ -158,19 +164,6 @@ export function obstaclesTo(claim: ExpectedClaim, { sets, pods, refused = {} }: 
       next: [stopLine(claim.namespace, name, owner)],
     }));
   return [...refusal, ...users];
-}
-
-/** Its pods come back as long as their maker runs. A ReplicaSet has the name of its Deployment, and a hash. */
-function stopLine(namespace: string, pod: string, owner: PodFacts['owner']): string {
-  const where = ['kubectl', '-n', namespace];
-  if (owner === undefined) return `stop it: ${commandLine([...where, 'delete', 'pod', pod])}`;
-  const maker =
-    owner.kind === 'ReplicaSet'
-      ? `deployment/${owner.name.replace(/-[^-]+$/, '')}`
-      : `${owner.kind.toLowerCase()}/${owner.name}`;
-  return ['ReplicaSet', 'Deployment', 'ReplicationController'].includes(owner.kind)
-    ? `stop it: ${commandLine([...where, 'scale', maker, '--replicas=0'])}`
-    : `see what made it: ${commandLine([...where, 'get', maker])}`;
 }
 
 /** One row a claim, for who decides: the volume that it gets, and the one that it is on now. */

@@ -74,9 +74,10 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     showLine('pv'),
     'keep one: when both have policy Retain, delete the object of the other (kubectl delete pv NAME)',
   ],
-  terminating: ({ own }) => [
+  terminating: ({ own, live, claim }) => [
     `keep its object: kubectl get pv ${own?.pv.name ?? 'NAME'} -o yaml > ${own?.pv.name ?? 'NAME'}.yaml`,
-    'then stop what uses it and delete its claim; once it is gone, make it again: docs/namespace-deleted.md, "Only the disks are left"',
+    ...(live ? [`then delete its claim: kubectl -n ${claim.namespace} delete pvc ${claim.name}`] : []),
+    'once the volume is gone, put that file among the manifests, abort this run, and start namespace-deleted again. It makes the volume anew',
   ],
   failed: ({ own }) => [`see why: kubectl describe pv ${own?.pv.name ?? 'NAME'}`],
   'volume-gone': ({ own, live, claim }) => {
