@@ -77,7 +77,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   terminating: ({ own, live, claim }) => [
     `keep its object: kubectl get pv ${own?.pv.name ?? 'NAME'} -o yaml > ${own?.pv.name ?? 'NAME'}.yaml`,
     ...(live ? [`then delete its claim: kubectl -n ${claim.namespace} delete pvc ${claim.name}`] : []),
-    'once the volume is gone, put that file among the manifests, abort this run, and start namespace-deleted again. It makes the volume anew',
+    'once the volume is gone, put that file among the manifests, abort this run, and start namespace-deleted again, which makes the volume anew. If no other volume is left, skip its step retain',
   ],
   failed: ({ own }) => [`see why: kubectl describe pv ${own?.pv.name ?? 'NAME'}`],
   'volume-gone': ({ own, live, claim }) => {
