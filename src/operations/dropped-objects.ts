@@ -99,10 +99,11 @@ export function droppedByItself(before: Scan, after: Scan): Leaving[] {
   );
   return before.manifests
     .filter((one) => one.deploysItself && !isPutAway(one))
-    .filter((one) => later.get(keyOf(one))?.every((now) => !now.deploysItself && !isManaged(now.owner)))
+    .filter((one) => later.get(keyOf(one))?.every((now) => !now.deploysItself))
     .flatMap((one) => {
       const [owner] = deploymentsOf(one).map((deployment) => deployment.owner);
-      const because = 'it is no longer in the folder that it deploys, and so prunes itself';
+      const hasParent = later.get(keyOf(one))?.some((now) => isManaged(now.owner));
+      const because = `it is no longer in the folder that it deploys, and so prunes itself${hasParent ? ', unless its other owner has applied it last' : ''}`;
       return owner && (owner.tool === 'argocd' || owner.prunes) ? [{ manifest: { ...one, owner }, because }] : [];
     });
 }

@@ -224,8 +224,11 @@ async function judgedChanges(
   const remade = await remadeAmong(found.kept, before, after);
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
+  const computing = new Set(after.manifests.flatMap((one) => (hasPlainName(one) ? [] : (one.madeBy ?? []))));
   const whyGone = (one: Manifest): string =>
-    `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
+    computing.has(one.madeBy ?? '')
+      ? OR_COMPUTED
+      : `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
   const isStuck = (one: Manifest): boolean => stuck.has(one.owner) || isAbandoned(one);
   return {
@@ -304,6 +307,7 @@ function chartsIn({ unrendered, manifests, fetched }: Scan): string[] {
 }
 
 const NOT_DEPLOYED = 'nothing deploys it any more';
+const OR_COMPUTED = `${NOT_DEPLOYED}, unless the template of its set computes this name`;
 const ELSEWHERE = 'it goes to another cluster, and its data does not go with it';
 const OR_OWN_CHART = ', unless its chart makes it in another way';
 const MOVED = 'it is known by another identity now';

@@ -125,11 +125,14 @@ export function leavingObjects(
     const what = redirection.path ? `no longer reads ${sourcesText(was)}` : 'has another destination';
     const because = `${isUnsure ? 'only if one Argo CD gets both definitions: ' : ''}Application ${name} ${what}`;
     const stays = new Set(after.manifests.filter((one) => isInSource(one.file, is)).map(keyOf));
+    const { label, cluster } = ownerOf(old);
+    // where drctl has followed it, what lies in its folder without an owner is not deployed: often its own manifest
+    const isFollowed = before.manifests.some((one) => one.owner?.label === label && isInSource(one.file, was));
     const unowned = before.manifests.filter(
-      (one) => redirection.path && !isManaged(one.owner) && isInSource(one.file, was) && !stays.has(keyOf(one)),
+      (one) =>
+        redirection.path && !isFollowed && !isManaged(one.owner) && isInSource(one.file, was) && !stays.has(keyOf(one)),
     );
     // the old definition stands beside the new one, and so its objects still seem to have their owner
-    const { label, cluster } = ownerOf(old);
     const isRedefined = after.manifests.some(
       (one) =>
         (one.cluster ?? one.owner?.cluster) === cluster &&

@@ -146,3 +146,26 @@ it('an ApplicationSet that two owners hold is one finding, and its Application i
   };
   expect(await findingsOf(files)).toEqual([expect.stringMatching(/^duplicate ApplicationSet argocd\/shop/)]);
 });
+
+it('an Application beside its own kustomization stays when it gets another path, and what it deployed goes', async () => {
+  const files = {
+    'shop/application.yaml': application('shop', 'shop'),
+    'shop/kustomization.yaml': 'resources: [claim.yaml]\n',
+    'shop/claim.yaml': claim,
+    'shop/next/settings.yaml': manifest('v1', 'ConfigMap', 'settings', 'shop'),
+  };
+  const { changes } = await after(files, { 'shop/application.yaml': application('shop', 'shop/next') });
+  expect(changes?.pruned.map((one) => one.manifest.kind)).toEqual(['PersistentVolumeClaim']);
+});
+
+it('a Kustomization that drops itself may take its claim along, also where its parent holds it too', async () => {
+  const files = {
+    'flux/apps.yaml': flux('apps', './apps'),
+    'apps/kustomization.yaml': 'resources: [shop/ks.yaml]\n',
+    'apps/shop/ks.yaml': flux('shop', './apps/shop'),
+    'apps/shop/kustomization.yaml': 'resources: [ks.yaml, claim.yaml]\n',
+    'apps/shop/claim.yaml': claim,
+  };
+  const { changes } = await after(files, { 'apps/shop/kustomization.yaml': 'resources: [claim.yaml]\n' });
+  expect(changes?.pruned.map((one) => one.manifest.kind)).toContain('PersistentVolumeClaim');
+});
