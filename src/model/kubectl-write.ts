@@ -64,7 +64,7 @@ function split(words: readonly string[]): { flags: Map<string, string | undefine
 
 /** kubectl reads `010` as eight. */
 function replicasOf(text = ''): number {
-  if (!/^(?:0|[1-9]\d*)$/.test(text)) throw badUsage('"kubectl scale" needs --replicas with a number');
+  if (!/^(?:0|[1-9]\d{0,4})$/.test(text)) throw badUsage('"kubectl scale" needs --replicas with a number below 100000');
   return Number(text);
 }
 

@@ -226,6 +226,15 @@ describe('the plan as commands', () => {
     expect(ended).toMatchObject({ status, stdout: status === 0 ? 'delete\n' : '' });
   });
 
+  it.each([
+    ['Retain', 0],
+    ['Delete', 7],
+  ])('lets a claim go with a member only while its disk is kept: %s', (policy, status) => {
+    const object = { ...inShop, kind: 'PersistentVolumeClaim' };
+    const consequences = [{ effect: 'deletes', object, through: 'its member goes', data: 'kept' }] as const;
+    expect(ran(scriptOf({ ...scaleDown('db'), consequences }), `echo ${policy}`).status).toBe(status);
+  });
+
   it('gives kubectl the way to delete in one word', () => {
     const object = { ...inShop, apiVersion: 'apps/v1', kind: 'StatefulSet', uid: 'u-1' };
     expect(scriptOf(deleteObject({ object, propagation: 'Orphan' }))).toContain(' --cascade=orphan\n');

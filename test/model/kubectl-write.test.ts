@@ -30,6 +30,7 @@ test.each([
   ['delete pvc a -nshop', '-nshop'],
   ['patch pv a', 'only "kubectl delete" and "kubectl scale"'],
   ['scale sts db', '--replicas'],
+  ['scale sts db --replicas=4294967296', '--replicas'],
   ['scale sts db --replicas=010', '--replicas'],
   ['delete pvc a --context=', '--context'],
 ])('"%s" is refused, since drctl could judge something else', (line, why) => {

@@ -154,9 +154,32 @@ function changeLines(change: Change, { kinds, hasHub }: Script): string[] {
       ...comment(command),
       `ask ${inQuotes(`${labelOf(change.object)} has NO command here. Apply it from your manifests in another terminal. Is that done?`)}`,
     ];
-  if (!holds(change.body)) return command.startsWith('#') ? command.split('\n') : [...head, ...command.split('\n')];
+  if (!holds(change.body))
+    return command.startsWith('#') ? command.split('\n') : [...head, ...keptChecks(change), ...command.split('\n')];
   // A value in it will be made by a command above: to be filled in by hand, so it must not run as it stands.
   return [...head, ...comment('fill in what is only known after an earlier command, then run:'), ...comment(command)];
+}
+
+/** The plan says that the disks of these claims are kept. By the time that the script runs, a claim may be on another volume. */
+function keptChecks({ consequences = [] }: Change): string[] {
+  return consequences
+    .filter(
+      ({ data, object }) => data === 'kept' && object.kind === 'PersistentVolumeClaim' && object.endpoint === 'cluster',
+    )
+    .map(({ object: { name, namespace = '' } }) => {
+      const volume = commandLine([
+        'kubectl',
+        'get',
+        'pvc',
+        name,
+        '--namespace',
+        namespace,
+        '--output',
+        'jsonpath={.spec.volumeName}',
+      ]);
+      const policy = `kubectl get pv "$(${volume})" --output 'jsonpath={.spec.persistentVolumeReclaimPolicy}'`;
+      return `[ "$(${policy})" = Retain ] || { echo ${inQuotes(`the disk of claim ${name} may not be kept: print the plan again`)} >&2; exit 7; }`;
+    });
 }
 
 function holds(value: Json): boolean {

@@ -25,7 +25,7 @@ function isCalm(apiVersion: string, kind: string): boolean {
 export function mayEndStall({ object, before, after }: Change): boolean {
   const { apiVersion, kind, endpoint } = object;
   if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint) || isCalm(apiVersion, kind)) return false;
-  if (before === null) return true;
+  if (before === null || after === null) return true;
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
   if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
@@ -37,8 +37,11 @@ export function mayEndStall({ object, before, after }: Change): boolean {
  * When they continue, they may delete data. An object does not show who waits for it, so drctl asks a person.
  */
 export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
-  const { is } = event;
-  return is && mayGoOn(event, is) ? askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is) : [];
+  const { was, is, follows } = event;
+  // to delete the stuck pod is the usual cure
+  if (!is)
+    return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
+  return mayGoOn(event, is) ? askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is) : [];
 }
 
 function perhapsPruned(view: ClusterView): HeldBack[] {

@@ -34,7 +34,7 @@ export const workloadPods: ConsequenceRule = {
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was || !WORKLOADS.has(was.object.kind)) return [];
   if (is && cleansUp(was, is)) return finishedJobs(was, view);
-  if (!endsPods(was, is)) return [];
+  if (!endsPods(was, is)) return is ? oldReplicaSets(was, is, view) : [];
   const owned = podsOf(was, view).map((thing) => ({
     thing,
     through: `it is a pod of ${nameOf(was)}`,
@@ -68,6 +68,16 @@ function cleansUp(was: Thing, is: Thing): boolean {
     const [before, after] = [was, is].map(({ object }) => numberAt(object, 'spec', field));
     return after !== undefined && after < (before ?? Infinity);
   });
+}
+
+/** A Deployment keeps ten by default. One that owns nothing is not looked at. */
+function oldReplicaSets(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  const [before = 0, after = 0] = [was, is].map(({ object }) => numberAt(object, 'spec', 'revisionHistoryLimit') ?? 10);
+  const through = `${nameOf(was)} keeps fewer old ReplicaSets, and what belongs to them goes along`;
+  const old = after < before ? view.ownedBy(was.object.metadata.uid) : [];
+  return old
+    .filter((one) => isKind(one, 'apps', 'ReplicaSet') && membersOf(one) === 0)
+    .map((thing) => ({ thing, through, may: true }));
 }
 
 function isCleanedUp({ object }: Thing): boolean {

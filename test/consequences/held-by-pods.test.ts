@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { after, claimed, deleting, make, patching, scaling } from './objects.ts';
+
+const uses = { volumes: [{ persistentVolumeClaim: { claimName: 'uploads' } }] };
+const pod = make('v1 Pod shop/web-0', { spec: uses });
+const web = make('apps/v1 Deployment shop/web', { spec: { replicas: 1, template: { spec: uses } } });
+const node = make('v1 Node dead');
+
+function ending(name: string) {
+  const namespace = make(`v1 Namespace ${name}`);
+  return { ...namespace, metadata: { ...namespace.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' } };
+}
+
+test.each([
+  ['the pod is deleted', deleting(pod)],
+  ['its Deployment is stopped', scaling(web, 1, 0)],
+  ['its node is deleted', deleting(node)],
+])('a claim of a namespace that waits for a pod goes when %s', (_, change) => {
+  const world = [pod, web, node, ...claimed('uploads', 'Delete')];
+  expect(after([...world, ending('shop')], change)).toContain('PersistentVolumeClaim shop/uploads: lost, maybe');
+  expect(after([...world, ending('blog')], change).join()).not.toContain('uploads');
+});
+
+test('a deleted pod may be what a scale-down has waited for', () => {
+  const spec = {
+    replicas: 1,
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+  };
+  const set = make('apps/v1 StatefulSet shop/db', { spec, status: { replicas: 2 } });
+  const [stuck, other] = [make('v1 Pod shop/db-0'), make('v1 Pod blog/web')];
+  const world = [set, stuck, other, ...claimed('data-db-1', 'Delete')];
+  expect(after(world, deleting(stuck))).toEqual(['PersistentVolumeClaim shop/data-db-1: unknown, maybe']);
+  expect(after(world, deleting(other))).toEqual([]);
+});
+
+test('a claim goes with the old ReplicaSet that owns it', () => {
+  const old = make('apps/v1 ReplicaSet shop/web-1', { owners: [web], spec: { replicas: 0 } });
+  const world = [web, old, ...claimed('cache', 'Delete', { owners: [old] })];
+  const keeping = (revisionHistoryLimit: number) => after(world, patching(web, { spec: { revisionHistoryLimit } }));
+  expect(keeping(0)).toContain('PersistentVolumeClaim shop/cache: lost, maybe');
+  expect(keeping(20)).toEqual([]);
+});
