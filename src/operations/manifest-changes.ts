@@ -224,11 +224,7 @@ async function judgedChanges(
   const remade = await remadeAmong(found.kept, before, after);
   const files = await filesLeft(gone, later);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
-  const computing = new Set(after.manifests.flatMap((one) => (hasPlainName(one) ? [] : (one.madeBy ?? []))));
-  const whyGone = (one: Manifest): string =>
-    computing.has(one.madeBy ?? '')
-      ? OR_COMPUTED
-      : `${standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
+  const whyGone = whyGoneIn(standing, later, files, orChart);
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
   const isStuck = (one: Manifest): boolean => stuck.has(one.owner) || isAbandoned(one);
   return {
@@ -263,6 +259,21 @@ async function judgedChanges(
       ].filter(({ manifest }) => !isStuck(manifest)),
       new Set([...[...handovers, ...leaving].map(({ manifest }) => manifest), ...inSameSync(gone, dropping)]),
     ),
+  };
+}
+
+/** `files` are those that are still there. */
+function whyGoneIn(
+  standing: Standing,
+  later: Scan,
+  files: ReadonlySet<string>,
+  orChart: string,
+): (one: Manifest) => string {
+  const computing = new Set(standing.after.flatMap((one) => (hasPlainName(one) ? [] : (one.madeBy ?? []))));
+  return (one) => {
+    if (computing.has(one.madeBy ?? '')) return OR_COMPUTED;
+    const why = standing.isLeftBehind(one) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE;
+    return `${why}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
   };
 }
 
