@@ -1,10 +1,10 @@
 import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/candidate.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
+import { isMadeAfter, isReleasedSince } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
-import type { Situation } from '../../model/action.ts';
+import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { isOwnCopy } from '../ebs/own-copies.ts';
@@ -97,6 +97,25 @@ export function barestOf(
   // a copy has the tags of what it was made from: unless ebs/restore made it, a person says whether it is right
   const isCopy = only?.disk?.snapshotId !== undefined && !isOwnCopy(only.disk, situation) && !only.dump;
   return only && !isCopy ? { only } : {};
+}
+
+/** Blocked where the only dump for a claim is of a volume that was not in use at the disaster: an earlier deletion has left it. */
+export function staleDump({ claim }: Match, { dump }: Bare, { impactAt }: Situation, now: number): Planned | undefined {
+  const pv = dump && pvFactsOf(dump);
+  if (pv?.phase !== 'Released' || claim.chosen !== undefined) return undefined;
+  const isOther = claim.wasOn !== undefined && claim.wasOn !== pv.name;
+  if (!isOther && isReleasedSince(pv, { now, ...(impactAt !== undefined && { since: impactAt }) })) return undefined;
+  const name = `${claim.namespace}/${claim.name}`;
+  const why = isOther ? `, and give the claim ${claim.wasOn}` : ` since ${pv.phaseSince ?? ''}`;
+  return {
+    effect: 'blocked',
+    because: `${pv.name} may have old data of ${name}: the manifests show it as Released${why}`,
+    next: [
+      'add a dump of the volume that the claim had last to the manifests, and resume with --accept-definition',
+      `if ${pv.name} is right: --choose ${name}=${pv.name}`,
+    ],
+    lasting: true,
+  };
 }
 
 function asCandidate({ disk, dump }: Bare): Candidate {

@@ -13,7 +13,7 @@ import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
-import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { commandLine } from '../../model/quote.ts';
 import { isOwnCopy, rehearsedText } from '../ebs/own-copies.ts';
 import { strippedOf } from '../kube/strip.ts';
@@ -21,7 +21,7 @@ import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
-import { barestOf, earlierIn, type Bare, dumpedIn, volumeIn } from './bare-disks.ts';
+import { barestOf, earlierIn, type Bare, dumpedIn, volumeIn, staleDump } from './bare-disks.ts';
 import { blockedByLife, heldElsewhere, type HeldDisk, machinesOff, usedByLost } from './living-cluster.ts';
 import { isWhole, SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from './wanted-claims.ts';
 
@@ -30,6 +30,8 @@ interface Seen {
   readonly expected: readonly ExpectedClaim[];
   /** PersistentVolumes that the manifests have and the cluster has not. */
   readonly dumped: readonly KubeObject[];
+  /** Milliseconds since the epoch. */
+  readonly now: number;
   readonly classes: readonly ClassFacts[];
   /** Of the manifests, those that an operator runs. */
   readonly databases: readonly KubeObject[];
@@ -97,6 +99,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
     dumped,
+    now: targetTime(world),
     databases,
     classes,
     taken: pvs.map(({ name }) => name),
@@ -131,6 +134,8 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   }));
   const unclear = options.find(({ several }) => several);
   if (unclear?.several) return askWhich(unclear.match, unclear.several, seen);
+  const [stale] = options.flatMap(({ match, only }) => (only && staleDump(match, only, situation, seen.now)) ?? []);
+  if (stale) return stale;
   const found = options.flatMap(({ match, only }) =>
     only ? [{ match, bare: only, made: manifestOf(match, only, seen, taken) }] : [],
   );

@@ -21,6 +21,7 @@ import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { outcomeOf } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
+import { alreadyThere, hasNoData } from './already-there.ts';
 import { refusalBeside, type Survivor, survivorsOf } from './survivors.ts';
 import {
   backupsIn,
@@ -31,7 +32,7 @@ import {
   schedulesIn,
   VELERO_API,
 } from './survey.ts';
-import { addStepLine, SAY_IMPACT, showLine } from '../next.ts';
+import { SAY_IMPACT, showLine } from '../next.ts';
 import { advisedIn } from './commands.ts';
 
 const expected = z.strictObject({
@@ -251,8 +252,9 @@ function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | u
       : backups.find(({ name }) => name === used);
   const gap = Math.round((Date.parse(impactAt) - Date.parse(backup?.startedAt ?? '')) / 60_000) * 60_000;
   if (!backup || !(gap > 0)) return undefined;
-  const [first = `namespace ${given.namespace}`, ...others] = expectedClaims(given);
-  const isMore = claimsIn(backup, seen.copied ?? {}).some((name) => ![first, ...others].includes(name));
+  const isUntouched = (name: string): boolean => seen.claims.some((one) => one.name === name && one.state === 'older');
+  const [first = `namespace ${given.namespace}`, ...others] = expectedClaims(given).filter((one) => !isUntouched(one));
+  const isMore = claimsIn(backup, seen.copied ?? {}).some((name) => !expectedClaims(given).includes(name));
   const beside = isMore && expectedClaims(given).length > 0 ? ', and on any other claim that this step restores' : '';
   const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}${beside}`;
   return `The last ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backup is ${backup.name}`;
@@ -266,7 +268,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     const because = `waits for the old namespace ${given.namespace} to be gone${heldBy === '' ? '' : `: ${heldBy}`}`;
     return { effect: 'changes', items: [{ key: `Namespace ${given.namespace}`, changes: [], ready: 0, because }] };
   }
-  if (seen.missing.length === 0) return alreadyThere(given, seen);
+  if (seen.missing.length === 0) return afterSetAside(given, seen, situation) ?? alreadyThere(given, seen.claims);
   const { impactAt } = situation;
   if (impactAt === undefined)
     return {
@@ -303,30 +305,17 @@ function wantedIn(given: Input, { schedules, copied }: Seen, impactAt: string): 
   return { ...given, impactAt, schedules, kinds: given.expect.map(({ kind }) => kind), ...copied };
 }
 
-function hasNoData({ state }: RestoredClaim): boolean {
-  return state !== 'restored' && state !== 'older';
-}
-
-/** Velero leaves a claim alone that is there, and restores no data into it. */
-function alreadyThere(given: Input, { claims }: Seen): Planned {
-  const inTheWay = claims.filter(hasNoData).map(({ name }) => name);
-  const untouched = claims.filter(({ state }) => state === 'older').map(({ name }) => name);
-  if (untouched.length > 0 && inTheWay.length === 0)
-    return {
-      effect: 'blocked',
-      because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: nothing was brought back`,
-      next: [
-        'if what is on it is right, leave this step out',
-        `if the data of a backup is wanted: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
-      ],
-    };
-  if (inTheWay.length === 0)
-    return { effect: 'satisfied', because: `all ${given.expect.length} expected objects are there` };
-  return {
-    effect: 'blocked',
-    because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
-    next: [addStepLine('pv/set-aside', `namespace: ${given.namespace}, claims: [${inTheWay.join(', ')}]`, 'asks')],
-  };
+/** What would still refuse the restore once the new claims are gone. Nobody is to stop an application for it in vain. */
+function afterSetAside(given: Input, seen: Seen, situation: Situation): Planned | undefined {
+  const going = new Set(seen.claims.filter(hasNoData).map(({ name }) => name));
+  if (going.size === 0 || situation.impactAt === undefined) return undefined;
+  const survivors = seen.survivors.filter(({ phase, claim }) => phase !== 'Bound' || !going.has(claim?.name ?? ''));
+  const files = [...seen.exposed.claims].map(
+    ([backup, names]) => [backup, new Set([...names].filter((one) => !going.has(one)))] as const,
+  );
+  const exposed = { ...seen.exposed, claims: new Map(files) };
+  const chosen = chooseBackup(seen.backups, wantedIn(given, seen, situation.impactAt), seen.now);
+  return refusalOf(given, { ...seen, survivors, exposed }, chosen, situation);
 }
 
 function refusalOf(

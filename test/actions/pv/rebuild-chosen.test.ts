@@ -69,6 +69,21 @@ describe('PersistentVolumes in the manifests, without a cloud', () => {
     expect(await madeOf([volume('earlier', 'a', 'Released'), volume('last', 'a', 'Bound')])).toEqual(['last']);
   });
 
+  it.each([
+    ['2025-03-01T00:00:00Z', {}, [expect.stringContaining('add a dump'), 'if old is right: --choose shop/a=old']],
+    ['2025-03-01T00:00:00Z', { 'shop/a': 'old' }, ['old']],
+    ['2026-11-20T10:01:00Z', {}, ['old']],
+  ])(
+    'takes one that was Released at %s only if the disaster did that, or a person says %j',
+    async (time, choices, made) => {
+      const released = {
+        ...volume('old', 'a', 'Released'),
+        status: { phase: 'Released', lastPhaseTransitionTime: time },
+      };
+      expect(await madeOf([released], choices)).toEqual(made);
+    },
+  );
+
   it('asks where the one that was Bound was made after the incident start', async () => {
     const volumes = [volume('old', 'a', 'Released'), volume('new', 'a', 'Bound', '2026-11-20T10:10:00Z')];
     expect(await madeOf(volumes)).toEqual([

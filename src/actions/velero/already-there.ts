@@ -1,0 +1,32 @@
+import type { Planned } from '../../model/action.ts';
+import { addStepLine } from '../next.ts';
+import type { RestoredClaim } from './restored-claims.ts';
+
+export function hasNoData({ state }: RestoredClaim): boolean {
+  return state !== 'restored' && state !== 'older';
+}
+
+/** Velero leaves a claim alone that is there, and restores no data into it. */
+export function alreadyThere(
+  given: { readonly namespace: string; readonly expect: readonly unknown[] },
+  claims: readonly RestoredClaim[],
+): Planned {
+  const inTheWay = claims.filter(hasNoData).map(({ name }) => name);
+  const untouched = claims.filter(({ state }) => state === 'older').map(({ name }) => name);
+  if (untouched.length > 0 && inTheWay.length === 0)
+    return {
+      effect: 'blocked',
+      because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: nothing was brought back`,
+      next: [
+        'if what is on it is right, leave this step out',
+        `if the data of a backup is wanted: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
+      ],
+    };
+  if (inTheWay.length === 0)
+    return { effect: 'satisfied', because: `all ${given.expect.length} expected objects are there` };
+  return {
+    effect: 'blocked',
+    because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
+    next: [addStepLine('pv/set-aside', `namespace: ${given.namespace}, claims: [${inTheWay.join(', ')}]`, 'asks')],
+  };
+}
