@@ -176,3 +176,26 @@ describe('a claim that somebody has restored from one backup', () => {
     });
   });
 });
+
+describe('a claim that was made again empty', () => {
+  const made = claimObject({ name: 'db-1', uid: 'new', volumeName: 'pv-new', createdAt: AFTER });
+  const empty = [made, pvObject({ name: 'pv-new', claim: 'shop/db-1', uid: 'new', phase: 'Bound', handle: 'vol-new' })];
+  const healthy = [
+    claimObject({ name: 'db-0', uid: 'old', volumeName: 'pv-old', createdAt: '2026-01-01T00:00:00Z' }),
+    pvObject({ name: 'pv-old', claim: 'shop/db-0', uid: 'old', phase: 'Bound', handle: 'vol-old' }),
+  ];
+  const withoutData = { ...backup, status: { ...(backup['status'] as object), volumeSnapshotsCompleted: 0 } };
+
+  it.each([
+    ['the restore can follow', [backup], 'uses: pv/set-aside'],
+    ['no backup has data', [withoutData], 'has a copy of its volumes'],
+    ['another member is well', [backup, ...healthy], 'pv-old of db-0 survives'],
+  ])('is to be set aside only if that helps: %s', async (_, more, said) => {
+    const old = more.length > 1 ? [ec2VolumeFor('vol-old', 'db-0')] : [];
+    const volumes = [ec2VolumeFor('vol-new', 'db-1', { createTime: AFTER }), ...old];
+    const expected = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'db-1' }];
+    const input = { namespace: 'shop', volumes: 'restore-data', expect: expected };
+    const world = { objects: [location, ...empty, ...more], volumes };
+    expect(JSON.stringify(await planIn(veleroRestore, input, world, { impactAt: IMPACT }))).toContain(said);
+  });
+});
