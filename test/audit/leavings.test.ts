@@ -243,3 +243,23 @@ describe('a claim whose owner is gone', () => {
     expect(extra).toEqual([expect.stringContaining('you may not read Node tenant')]);
   });
 });
+
+it.each([
+  ['Delete', ['leaving disk of shop/data']],
+  ['Retain', []],
+])('a disk in use that a second, Released volume names under %s', async (policy, ids) => {
+  const volume = (name: string, phase: string, namespace: string, persistentVolumeReclaimPolicy: string) =>
+    make(`v1 PersistentVolume ${name}`, {
+      spec: {
+        csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0a' },
+        claimRef: { namespace, name: 'data' },
+        persistentVolumeReclaimPolicy,
+      },
+      status: { phase },
+    });
+  const found = await weaknessesIn(
+    volume('moved', 'Bound', 'shop', 'Retain'),
+    volume('old', 'Released', 'gone', policy),
+  );
+  expect(found.map(({ id }) => id).filter((id) => id.startsWith('leaving'))).toEqual(ids);
+});

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { JsonObject } from '../../src/model/json.ts';
 import { after, claimed, deleting, make, patching, scaling } from './objects.ts';
 
 const uses = { volumes: [{ persistentVolumeClaim: { claimName: 'uploads' } }] };
@@ -40,4 +41,19 @@ test('a claim goes with the old ReplicaSet that owns it', () => {
   const keeping = (revisionHistoryLimit: number) => after(world, patching(web, { spec: { revisionHistoryLimit } }));
   expect(keeping(0)).toContain('PersistentVolumeClaim shop/cache: lost, maybe');
   expect(keeping(20)).toEqual([]);
+});
+
+test.each([
+  ['vol-0a', 'Delete', ['PersistentVolume old: lost, maybe']],
+  ['vol-0a', 'Retain', []],
+  ['vol-0b', 'Delete', []],
+])('a pod may be all that keeps its disk vol-0a from a Released volume of %s under %s', (disk, policy, expected) => {
+  const volume = (name: string, volumeHandle: string, phase: string, claimRef: JsonObject, own: string) =>
+    make(`v1 PersistentVolume ${name}`, {
+      spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle }, claimRef, persistentVolumeReclaimPolicy: own },
+      status: { phase },
+    });
+  const moved = volume('moved', 'vol-0a', 'Bound', { namespace: 'shop', name: 'uploads' }, 'Retain');
+  const old = volume('old', disk, 'Released', { namespace: 'gone', name: 'files' }, policy);
+  expect(after([web, moved, old], scaling(web, 1, 0))).toEqual(expected);
 });

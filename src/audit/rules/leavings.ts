@@ -1,5 +1,6 @@
 import { dataOf } from '../../consequences/data.ts';
 import { CONSEQUENCE_RULES, whatIf } from '../../consequences/index.ts';
+import { type SharedDisk, sharedDisksIn } from '../../consequences/rules/shared-disks.ts';
 import type { ConsequenceRule } from '../../consequences/rule.ts';
 import { deletesWhenScaled, setsWith, statefulSetClaims } from '../../consequences/rules/stateful-set-claims.ts';
 import { isLeaving, isKind, nameOf, type Thing } from '../../consequences/thing.ts';
@@ -39,6 +40,7 @@ export const leavings: AuditRule = {
       ...leaving
         .filter((one) => isKind(one, '', 'PersistentVolume') && !claims.has(claimOf(one, seen)?.object ?? one.object))
         .map((one) => volumeWeakness(one, seen)),
+      ...sharedDisksIn(seen.view).map(sharedWeakness),
     ];
   },
 };
@@ -149,6 +151,20 @@ function endingOf(causes: readonly Thing[], { view }: Seen): string[] {
   const reach = (cause: Thing): number => whatIf({ was: cause }, view, CONSEQUENCE_RULES).length;
   const deployers = causes.filter(isDeployer).toSorted((a, b) => reach(b) - reach(a));
   return deployers.map(letGo);
+}
+
+function sharedWeakness({ released, claim: { namespace, name } }: SharedDisk): Weakness {
+  const volume = released.object.metadata.name;
+  const { fix, doubt } = keepingInGit([released]);
+  return {
+    id: `leaving disk of ${namespace}/${name}`,
+    namespace,
+    severity: 'data',
+    text: `The disk of claim ${namespace}/${name} goes as soon as no pod has it. PersistentVolume ${volume} names the same disk, and is Released with policy Delete.${doubt}`,
+    by: [],
+    check: `kubectl get pv ${volume} -o yaml`,
+    fix: [keepDiskOf(volume), ...fix],
+  };
 }
 
 /** Its claim stays, and keeps it for now (fact 43). */

@@ -6,6 +6,7 @@ import { cascades } from './argocd-applications.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
+import { sharedDisksIn } from './shared-disks.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
 export interface HeldBack {
@@ -16,6 +17,8 @@ export interface HeldBack {
   readonly stuck: string;
   /** Why the data goes then; a sentence without its full stop. */
   readonly why: string;
+  /** Of a volume: the claim through which a pod has its disk. */
+  readonly claim?: string;
   /** It waits for something to go, so the end of a pod may be enough. */
   readonly byEnds?: boolean;
 }
@@ -31,7 +34,12 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
       : 'Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)';
     return { thing, namespaces: [thing.object.metadata.namespace ?? ''], stuck: ROLLOUT, why };
   });
-  const known = FOUND.get(view) ?? [...withoutClaim(view), ...toBePruned(view), ...toBeDeleted(view)];
+  const known = FOUND.get(view) ?? [
+    ...withoutClaim(view),
+    ...usedByAnother(view),
+    ...toBePruned(view),
+    ...toBeDeleted(view),
+  ];
   FOUND.set(view, known);
   const others = known.flatMap((one) => {
     const thing = view.find(one.thing);
@@ -62,7 +70,14 @@ function withoutClaim(view: ClusterView): HeldBack[] {
     )
       return [];
     const why = `Its claim ${name} is gone, and its policy is Delete. The disk goes when no pod has it any more`;
-    return [{ thing, namespaces: [namespace], stuck: ROLLOUT, why }];
+    return [{ thing, namespaces: [namespace], claim: name, stuck: ROLLOUT, why }];
+  });
+}
+
+function usedByAnother(view: ClusterView): HeldBack[] {
+  return sharedDisksIn(view).map(({ released, claim: { namespace, name } }) => {
+    const why = `It is Released with policy Delete, and claim ${namespace}/${name} uses the same disk. The disk goes when no pod has it any more`;
+    return { thing: released, namespaces: [namespace], claim: name, stuck: ROLLOUT, why };
   });
 }
 

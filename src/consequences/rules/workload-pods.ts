@@ -52,7 +52,7 @@ function volumesInUse(was: Thing, view: ClusterView): Reaction[] {
   return heldBackIn(view)
     .filter(({ thing }) => isKind(thing, '', 'PersistentVolume') && thing.endpoint === was.endpoint)
     .filter(({ namespaces }) => isKind(was, '', 'Node') || namespaces.includes(was.object.metadata.namespace ?? ''))
-    .filter(({ thing }) => isKind(was, '', 'Node') || uses(was, textAt(thing.object, 'spec', 'claimRef', 'name') ?? ''))
+    .filter(({ claim = '' }) => isKind(was, '', 'Node') || uses(was, claim))
     .map(({ thing, why }) => {
       const through = `${why}, and pods of ${nameOf(was)} end. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
       return { thing, through, may: true };

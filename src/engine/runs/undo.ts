@@ -58,7 +58,8 @@ export async function runUndo(given: UndoRequest): Promise<RunResult> {
 
 /** The run ends, or rests, as it did before. */
 function undoneEnding(undone: Exclude<Undone, 'stopped'>, step: string, before: RunState): Ending {
-  const stay = undone.left.length === 0 ? '' : `; ${undone.left.length} stay as they are`;
+  const [first] = undone.left;
+  const stay = first ? `; ${undone.left.length} stay as they are (${first.object}: ${first.because})` : '';
   const isIdle = undone.did === 0 && undone.left.length === 0;
   const did = isIdle ? 'nothing was left to undo' : `${counted(undone.did, 'change')} undone`;
   const because = `undo of ${step}: ${did}${stay}`;
