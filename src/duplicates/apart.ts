@@ -1,4 +1,4 @@
-import { dirname } from 'node:path/posix';
+import { basename, dirname } from 'node:path/posix';
 import { alikeAmong, folderOf, TWINS } from './alike.ts';
 import { isJsonObject } from '../model/json.ts';
 import { applicationTargetOf, isOwnCluster, sameTarget, type ApplicationTarget } from './application.ts';
@@ -129,7 +129,8 @@ function whyAbove(
     leftOutAbove(firsts) ??
     (isArgoObject(collision) ? undefined : keptToReadAbove(firsts)) ??
     whyOwners(collision, stepsAbove(collision.manifests, ownerOf), alikeIn) ??
-    oneForEachCluster(firsts)
+    oneForEachCluster(firsts) ??
+    overlaysOfEnvironments(firsts)
   );
 }
 
@@ -196,6 +197,23 @@ function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
   if (!isParted && !(isOnePlace && isOwn(firsts.map(environmentOf)))) return undefined;
   const [one, other] = [first, second].map((each) => (first.file === second.file ? folderOf(each) : each.file));
   return `${one} and ${other} each begin with an Application ${first.name} that nobody here deploys. A cluster may get only one of them`;
+}
+
+/** Each manifest begins at a set in the overlay of another environment, which nobody here deploys, and stays in the cluster of its Argo CD. */
+function overlaysOfEnvironments(firsts: readonly Manifest[]): string | undefined {
+  if (!firsts.every((one) => one.kind === 'ApplicationSet' && one.owner?.tool === 'kustomize' && !isElsewhere(one)))
+    return undefined;
+  const overlays = firsts.map((one) => memberIn(folderOf(one)) ?? '');
+  const stages = new Set(
+    overlays.map((one) =>
+      basename(one)
+        .split(/[-_]/)
+        .find((word) => ENVIRONMENT.test(word)),
+    ),
+  );
+  return stages.size === firsts.length && !stages.has(undefined)
+    ? `They begin in ${overlays.join(' and ')}, which may be for different clusters: --root DIR for each keeps them apart`
+    : undefined;
 }
 
 /** `clusters/eu` of `clusters/eu/argocd`. */

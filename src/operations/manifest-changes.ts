@@ -11,7 +11,7 @@ import { stayersAmong, type Stayer } from '../duplicates/left-behind.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { compareIdentities, mayBeSame, type Move } from '../duplicates/moves.ts';
 import { newlyDeployed } from '../duplicates/newly-deployed.ts';
-import { prunableAmong, prunedOf, takenFrom, type Pruned } from '../duplicates/prune.ts';
+import { prunableAmong, prunedOf, takenFrom, takenWith, type Pruned } from '../duplicates/prune.ts';
 import { releasesIn, renamedReleases, sharersAmong, uninstalled } from '../duplicates/releases.ts';
 import { openSetsBetween } from '../duplicates/resource-sets.ts';
 import { readElsewhere, revisedAmong, sentElsewhere, withOtherSource } from '../duplicates/revisions.ts';
@@ -239,7 +239,11 @@ async function judgedChanges(
     operated: handedOver.filter(isOperated).map(({ manifest }) => manifest),
     forced: remade.doubted.filter((one) => !isStuck(one)),
     waiting: await waitingAmong(gone.filter(isStuck), broken, earlier, later),
-    recomputed: [...recomputedAmong(found.kept), ...sentElsewhere(found.kept)],
+    recomputed: [
+      ...recomputedAmong(found.kept),
+      ...sentElsewhere(found.kept),
+      ...renamedUnowned(found.moved, isPrunable),
+    ],
     unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
@@ -289,6 +293,14 @@ async function waitingAmong(
     ...(await inChangedFiles(gone.filter(isData), earlier, later)),
     ...(await leftBrokenFiles([...broken].filter(isData), earlier, later)),
   ];
+}
+
+/** Deployers with a new name that a kustomization builds and nobody here deploys. Their owner may be elsewhere, and then prunes the old one. */
+function renamedUnowned(moved: readonly Move[], isPrunable: (one: Manifest) => boolean): Manifest[] {
+  return moved
+    .map(({ before }) => before)
+    .filter((one) => one.deploys && one.owner?.tool === 'kustomize' && !isPrunable(one) && !isPutAway(one))
+    .filter((one) => takenWith(one, one.deploys) !== undefined);
 }
 
 /** An owner in an archive was in no cluster, and neither was what only it deployed. */

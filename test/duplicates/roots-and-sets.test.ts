@@ -169,3 +169,41 @@ it('a Kustomization that drops itself may take its claim along, also where its p
   const { changes } = await after(files, { 'apps/shop/kustomization.yaml': 'resources: [claim.yaml]\n' });
   expect(changes?.pruned.map((one) => one.manifest.kind)).toContain('PersistentVolumeClaim');
 });
+
+describe('sets that a kustomization builds, and whose owner is not in the repository', () => {
+  const set = (
+    name: string,
+    path: string,
+  ): string => `${manifest('argoproj.io/v1alpha1', 'ApplicationSet', name, 'argocd')}spec:
+  generators: [{clusters: {}}]
+  template:
+    metadata: {name: "${path}-{{name}}"}
+    spec:
+      source: {repoURL: https://git.example/acme/ops, path: ${path}}
+      destination: {name: in-cluster, namespace: shop}
+`;
+
+  it('a new name is not passed in silence', async () => {
+    const files = {
+      'sets/kustomization.yaml': 'resources: [shop.yaml, tools.yaml]\n',
+      'sets/shop.yaml': set('shop', 'shop'),
+      'sets/tools.yaml': set('tools', 'tools'),
+      'tools/application.yaml': application('tool', 'elsewhere'),
+      'shop/claim.yaml': claim,
+    };
+    const { changes } = await after(files, { 'sets/shop.yaml': set('store', 'shop') });
+    expect(changes?.unaccounted.map(({ kind, name }) => `${kind} ${name}`)).toContain('ApplicationSet shop');
+  });
+
+  it.each([
+    ['eu-production', 'eu-staging', 'possible'],
+    ['eu-production', 'tools-production', 'duplicate'],
+  ])('what they deploy from the overlays %s and %s is: %s', async (one, other, certainty) => {
+    const files = [one, other].flatMap((name) => [
+      [`overlays/${name}/kustomization.yaml`, 'resources: [set.yaml]\n'],
+      [`overlays/${name}/set.yaml`, set(name, name)],
+      [`${name}/claim.yaml`, claim],
+    ]);
+    expect(await findingsOf(Object.fromEntries(files))).toEqual([expect.stringMatching(`^${certainty} Persistent`)]);
+  });
+});
