@@ -21,6 +21,8 @@ export interface ExpectedClaim {
   readonly wasOn?: string;
   /** The PersistentVolume whose dump names the claim. */
   readonly dumpedOn?: string;
+  /** PersistentVolumes of the manifests that name no claim, and that no claim names. */
+  readonly unpaired?: readonly string[];
   /** Where two volumes answer to the claim: the one that a person chose, as EC2 id, handle or PV name. */
   readonly chosen?: string;
   /** Its earlier name, with the namespace, by which that volume was chosen. */

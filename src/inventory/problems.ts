@@ -72,7 +72,9 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
     return [
       {
         code: 'no-volume',
-        text: `no PersistentVolume and no EC2 volume names claim ${name}${elsewhere(claim, survey)}`,
+        text: survey.cloud
+          ? `no PersistentVolume and no EC2 volume names claim ${name}${elsewhere(claim, survey)}`
+          : `no PersistentVolume names claim ${name}. No cloud was asked: if its disks are in EC2, give the target a region`,
       },
     ];
   const named = candidates.find((one) => isNamed(one, claim.chosen));

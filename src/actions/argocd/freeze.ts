@@ -137,7 +137,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   const evidence = [evidenceOf(survey)];
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
-  if (isNone && only === undefined) return nothingMeant(given, survey);
+  if (isNone && only === undefined) return nothingMeant(given, survey, elsewhere);
   const shared = sharedController(survey, situation);
   const sets = setItem(survey, shared, situation);
   const items = [...(sets ? [sets] : [])];
@@ -208,9 +208,17 @@ function doubtsOf(survey: ArgoSurvey, shared: Doubt | undefined, situation: Situ
 }
 
 /** An Argo CD that runs and has no Application at all deploys nothing; any other answer may be a look at the wrong place. */
-function nothingMeant({ all: everything, argocdNamespace }: Input, { all, controllerRuns }: ArgoSurvey): Planned {
+function nothingMeant(
+  { all: everything, argocdNamespace }: Input,
+  { all, controllerRuns }: ArgoSurvey,
+  elsewhere: readonly string[],
+): Planned {
   if (everything && all.length === 0 && controllerRuns)
-    return { effect: 'satisfied', because: `Argo CD in namespace ${argocdNamespace} has no Application` };
+    return {
+      effect: 'satisfied',
+      because: `Argo CD in namespace ${argocdNamespace} has no Application`,
+      ...strangersLeft(elsewhere),
+    };
   const none = `namespace ${argocdNamespace} has no Application, and no application controller runs there: is Argo CD in another one?`;
   return {
     effect: 'blocked',

@@ -28,8 +28,13 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
     claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
   const dumped = volumesByClaim(manifests, namespace);
+  const paired = new Set(dumped.values());
+  const unpaired = manifests.flatMap(({ kind, metadata: { name }, spec }) =>
+    kind === 'PersistentVolume' && fieldOf(spec, 'claimRef') === undefined && !paired.has(name) ? name : [],
+  );
   return [...claims.values()].map((claim) => ({
     ...claim,
+    ...(unpaired.length > 0 && { unpaired }),
     ...definedOf({ chosen: sources.choose?.[claim.name], dumpedOn: dumped.get(`${namespace}/${claim.name}`) }),
   }));
 }

@@ -119,13 +119,11 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   ],
 };
 
-/** Somebody has taken their `claimRef` off, to make them available again. */
+/** Somebody has taken their `claimRef` off, to make them available again. Those that a person wrote often never had one. */
 function freeLines({ claim, free }: Match): string[] {
-  return free
+  return [...new Set([...free.map(({ name }) => name), ...(claim.unpaired ?? [])])]
     .slice(0, 3)
-    .map(
-      ({ name }) => `if ${name}, which is for no claim, is right: --choose ${claim.namespace}/${claim.name}=${name}`,
-    );
+    .map((name) => `if ${name}, which is for no claim, is right: --choose ${claim.namespace}/${claim.name}=${name}`);
 }
 
 /** EC2 has said where its disk is. Of any other, the PersistentVolume may name a place that is called otherwise now. */

@@ -192,11 +192,18 @@ describe('an Application that is being deleted, below one that waits for it', ()
   });
 });
 
-it('names a ResourceSet of the Flux Operator, which drctl cannot stop', async () => {
-  const metadata = { name: 'db', namespace: 'shop', labels: { 'resourceset.fluxcd.controlplane.io/name': 'tenants' } };
-  const hub = new Hub({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata }, app('shop'));
-  await hub.carryOut('freeze', ALL, of('east', {}, true));
-  expect(await hub.plan('freeze', ALL, of('east', {}, true))).toMatchObject({
-    mind: expect.stringContaining('ResourceSet tenants'),
-  });
-});
+it.each([1, 0])(
+  'names a ResourceSet of the Flux Operator, which drctl cannot stop, beside %i Applications',
+  async (count) => {
+    const metadata = {
+      name: 'db',
+      namespace: 'shop',
+      labels: { 'resourceset.fluxcd.controlplane.io/name': 'tenants' },
+    };
+    const hub = new Hub({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata }, ...[app('shop')].slice(0, count));
+    await hub.carryOut('freeze', ALL, of('east', {}, true));
+    expect(await hub.plan('freeze', ALL, of('east', {}, true))).toMatchObject({
+      mind: expect.stringContaining('ResourceSet tenants'),
+    });
+  },
+);

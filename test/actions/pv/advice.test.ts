@@ -60,3 +60,13 @@ it('writes no sentence behind a command', () => {
   expect(mindOf('Ask: kubectl get pv', 'Another thing').mind).toBe('Ask: kubectl get pv\nAnother thing');
   expect(mindOf('One thing', undefined, 'Ask: kubectl get pv').mind).toBe('One thing. Ask: kubectl get pv');
 });
+
+it('says that no cloud was asked, and offers the volumes of the manifests that are for no claim', async () => {
+  const share = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'share-0' }, spec: { nfs: {} } };
+  const files = [{ path: '/m/pv.json', text: JSON.stringify(share) }];
+  const given = { namespace: 'shop', manifests: '/m', claims: ['data'] };
+  expect(await planIn(pvRebind, given, { objects: [nodeObject()], files, noCloud: true })).toMatchObject({
+    because: expect.stringContaining('no PersistentVolume names claim shop/data. No cloud was asked'),
+    next: expect.arrayContaining([expect.stringContaining('--choose shop/data=share-0')]),
+  });
+});
