@@ -120,6 +120,9 @@ function played(
   });
 }
 
+/** A hub and its spoke may have claims of one name, and advice that follows is read as being for the target. */
+const ON_HUB = 'this is on THE CLUSTER OF ARGO CD, so keep-volumes needs a target for that cluster';
+
 function consequenceOf(
   { thing, through, effect = 'deletes', data }: Reaction,
   { may, guess }: Doubt,
@@ -129,7 +132,7 @@ function consequenceOf(
   return {
     effect,
     object: refOf(thing),
-    through,
+    through: thing.endpoint === 'argocd' && isData(thing) ? `${ON_HUB}: ${through}` : through,
     data: guess && becomes === 'lost' ? 'unknown' : becomes,
     ...(may && { may }),
   };

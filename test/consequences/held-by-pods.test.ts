@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { ClusterView } from '../../src/consequences/cluster-view.ts';
+import { CONSEQUENCE_RULES, whatIf } from '../../src/consequences/index.ts';
 import type { JsonObject } from '../../src/model/json.ts';
-import { after, claimed, deleting, make, patching, scaling } from './objects.ts';
+import { after, claimed, deleting, make, NOW, patching, scaling } from './objects.ts';
 
 const uses = { volumes: [{ persistentVolumeClaim: { claimName: 'uploads' } }] };
 const pod = make('v1 Pod shop/web-0', { spec: uses });
@@ -56,4 +58,14 @@ test.each([
   const moved = volume('moved', 'vol-0a', 'Bound', { namespace: 'shop', name: 'uploads' }, 'Retain');
   const old = volume('old', disk, 'Released', { namespace: 'gone', name: 'files' }, policy);
   expect(after([web, moved, old], scaling(web, 1, 0))).toEqual(expected);
+});
+
+test.each([
+  ['argocd', true],
+  ['cluster', false],
+] as const)('a claim in danger on the endpoint %s is said to be on the cluster of Argo CD: %s', (endpoint, isSaid) => {
+  const things = [web, ...claimed('cache', 'Delete', { owners: [web] })].map((object) => ({ endpoint, object }));
+  const view = new ClusterView({ now: NOW, things, apart: true });
+  const [found] = whatIf({ was: { endpoint, object: web } }, view, CONSEQUENCE_RULES);
+  expect(found?.through.includes('CLUSTER OF ARGO CD')).toBe(isSaid);
 });

@@ -165,7 +165,7 @@ function lossText({ object, through }: Consequence): string {
   const { kind, namespace } = object;
   const fix =
     kind === 'PersistentVolumeClaim' && namespace !== undefined
-      ? `. To keep the disks, add a step before this one: {id: pv-retain, uses: pv/retain, with: {namespace: ${namespace}}}. If there is one, it was skipped, or somebody has set the policy back since`
+      ? `. To keep the disks, add a step before this one: {id: pv-retain, uses: pv/retain, ${object.endpoint === 'argocd' ? 'at: argocd, ' : ''}with: {namespace: ${namespace}}}. If there is one, it was skipped, or somebody has set the policy back since`
       : '';
   return `this would delete ${labelOf(object)} with its data. ${through}${fix}`;
 }
