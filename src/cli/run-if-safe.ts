@@ -4,6 +4,7 @@ import type { Consequence } from '../model/change.ts';
 import { DrctlError, EXIT_CODES, isDrctlError } from '../model/errors.ts';
 import { inContext } from '../model/in-context.ts';
 import { type KubectlWrite, kubectlWriteOf } from '../model/kubectl-write.ts';
+import { drctlCommand } from '../model/quote.ts';
 import { judgeKubectl, type KubectlVerdict } from '../operations/judge-kubectl.ts';
 import { CANNOT_SEE } from '../ports/read-world.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
@@ -52,7 +53,9 @@ function linesOf({ changes, doubts }: KubectlVerdict, data: Consequence['data'])
 }
 
 function keepLines({ keep }: KubectlVerdict, place: KubectlWrite): string[] {
-  if (keep === undefined) return ['see what is in danger, and how to keep it: drctl audit --help'];
+  const file = place.kubeconfig === undefined ? [] : ['--kubeconfig', place.kubeconfig];
+  if (keep === undefined)
+    return [`see what is in danger: ${drctlCommand('audit', '--context', place.context, ...file)}`];
   return [`keep the disks, and then type the command again: ${inContext(keep, place)}`];
 }
 

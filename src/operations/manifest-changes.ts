@@ -195,6 +195,7 @@ async function judgedChanges(
     (isDeployed(one) && !isBesideChart(one, earlier.unrendered)) ||
     (one.unrendered !== undefined && hasPlainName(one) && isInstalled(one.unrendered.folder));
   const found = compareIdentities(before.manifests, after.manifests, surroundings);
+  const { kept } = found;
   const moved = found.moved.filter((one) => isPrunable(one.before));
   const unused = archivedAmong(found.removed, before.manifests, isPrunable);
   const broken = brokenAmong(found.removed, earlier, later);
@@ -204,7 +205,7 @@ async function judgedChanges(
   const removed = found.removed.filter(
     (one) => isPrunable(one) && ![unused, broken, added, templated].some((set) => set.has(one)),
   );
-  const applications = redirected(found.kept, surroundings, duplicates);
+  const applications = redirected(kept, surroundings, duplicates);
   const dropping = droppedByItself(earlier, later);
   const early = await syncedFirst(before, after);
   const leaving = [
@@ -221,29 +222,24 @@ async function judgedChanges(
   const values = await valuesOf([...gone, ...leaving.map(({ manifest }) => manifest)], before);
   const stuck = await stuckIn(earlier, later, broken);
   const handedOver = await handedOverAmong(handovers, early, { before, after }, stuck);
-  const remade = await remadeAmong(found.kept, before, after);
-  const files = await filesLeft(gone, later);
+  const remade = await remadeAmong(kept, before, after);
   const orChart = fewerIn(chartsIn(later), chartsIn(earlier)).length > 0 ? ', unless a new chart makes it' : '';
-  const whyGone = whyGoneIn(standing, later, files, orChart);
+  const whyGone = whyGoneIn(standing, later, await filesLeft(gone, later), orChart);
   const told = new Set([...gone, ...handedOver.map(({ manifest }) => manifest)]);
   const isStuck = (one: Manifest): boolean => stuck.has(one.owner) || isAbandoned(one);
   return {
     moved: moved.filter(({ before: one }) => !isStuck(one)),
     applications: applications.map((one) => ({ ...one, isStuck: stuck.has(ownerOf(one.after)) })),
     stuck,
-    revised: [...revisedAmong(found.kept), ...withOtherSource(found.kept, before.manifests, after.manifests)],
-    renamedReleases: renamedReleases(found.kept),
-    stayers: stayersAmong(before.manifests, after.manifests, found.kept, isPrunable),
+    revised: [...revisedAmong(kept), ...withOtherSource(kept, before.manifests, after.manifests)],
+    renamedReleases: renamedReleases(kept),
+    stayers: stayersAmong(before.manifests, after.manifests, kept, isPrunable),
     templates: [...(await goneTemplates(earlier, later)), ...(await goneDependencies(earlier, later))],
-    mended: [...mendedIn(earlier, later), ...armedAmong(found.kept)],
+    mended: [...mendedIn(earlier, later), ...armedAmong(kept)],
     operated: handedOver.filter(isOperated).map(({ manifest }) => manifest),
     forced: remade.doubted.filter((one) => !isStuck(one)),
     waiting: await waitingAmong(gone.filter(isStuck), broken, earlier, later),
-    recomputed: [
-      ...recomputedAmong(found.kept),
-      ...sentElsewhere(found.kept),
-      ...renamedUnowned(found.moved, isPrunable),
-    ],
+    recomputed: [...recomputedAmong(kept), ...sentElsewhere(kept), ...renamedUnowned(found.moved, isPrunable)],
     unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
     pruned: await withOwners(
@@ -253,7 +249,7 @@ async function judgedChanges(
         ...handedOver.filter(({ takes }) => takes !== undefined),
         ...moved.map((one) => prunedOf(one.before, values.get(one.before), mayBeSame(one) ? PERHAPS_MOVED : MOVED)),
         ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
-        ...uninstalled(found.kept.filter((one) => isManaged(one.before.owner))),
+        ...uninstalled(kept.filter((one) => isManaged(one.before.owner))),
         ...remade.pruned,
         ...leaving
           .filter(({ manifest }) => !told.has(manifest) && (hasPlainName(manifest) || manifest.member !== undefined))
