@@ -23,7 +23,7 @@ const RULES: readonly Rule[] = [
   {
     name: 'reclaim policy',
     path: ['spec', 'persistentVolumeReclaimPolicy'],
-    mind: 'with Delete, the end of its claim is the end of its data: only where that is wanted',
+    mind: 'with Delete, the end of its claim is the end of its data: only where that is wanted, and never while the claim is Terminating',
     isProtection: (after) => after === 'Retain',
     takeBack: kubectlReclaim,
   },

@@ -83,7 +83,7 @@ describe('beside a backup that Velero should have deleted', () => {
   test.each([
     ['a Secret of another namespace', making('v1 Secret shop/db')],
     ['a namespace', making('v1 Namespace shop')],
-    ['a restore', making('velero.io/v1 Restore velero/back')],
+    ['a restore', applying(make('velero.io/v1 Restore velero/back', { spec: { includedNamespaces: ['shop'] } }), true)],
     ['fewer pods', scaling(store, 1, 0)],
   ])('%s is not', (_what, change) => {
     expect(after([...world(), store], change)).toEqual([]);

@@ -75,7 +75,10 @@ describe('Velero deletes a backup', () => {
 
   test('or may write over what is there, with a Restore that updates: nobody knows, and it is asked', () => {
     const restore = (existingResourcePolicy: string) =>
-      applying(make('velero.io/v1 Restore velero/again', { spec: { existingResourcePolicy } }), true);
+      applying(
+        make('velero.io/v1 Restore velero/again', { spec: { existingResourcePolicy, includedNamespaces: ['shop'] } }),
+        true,
+      );
     const world = claimed('uploads', 'Delete');
     expect(after(world, restore('update'))).toEqual(['PersistentVolumeClaim shop/uploads: unknown, maybe']);
     // it may bring a set back with fewer members than it has by now

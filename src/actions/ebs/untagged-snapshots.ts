@@ -23,6 +23,9 @@ export async function untaggedSnapshots(
 ): Promise<OwnedSnapshot[]> {
   const dumped = dumpedClaimsIn(objects, namespace).filter((one) => one.namespace === namespace);
   const byDisk = new Map(dumped.flatMap(({ disk, name }) => (disk === undefined ? [] : [[disk, name] as const])));
+  // pv/rebuild gives the claim such a disk itself, which is newer than any of its snapshots
+  const left = byDisk.size === 0 ? [] : await world.cloud.volumes({ ids: [...byDisk.keys()] });
+  const usable = new Set(left.filter((one) => isThere(one) && one.madeFor.name === undefined).map(({ id }) => id));
   const byCsi = claimsOfContents(namespace, objects);
   const chosen = new Map(claims.flatMap(({ chosen, name }) => (chosen?.startsWith('snap-') ? [[chosen, name]] : [])));
   const ids = [...new Set([...byCsi.keys(), ...chosen.keys()])];
@@ -34,7 +37,9 @@ export async function untaggedSnapshots(
   }
   const found = [named, byDisk.size === 0 ? [] : await world.cloud.snapshots({ from: [...byDisk.keys()] })];
   const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined =>
-    madeFor.name === undefined ? (chosen.get(id) ?? byCsi.get(id) ?? byDisk.get(volumeId)) : undefined;
+    madeFor.name === undefined
+      ? (chosen.get(id) ?? (usable.has(volumeId) ? undefined : (byCsi.get(id) ?? byDisk.get(volumeId))))
+      : undefined;
   return [...new Map(found.flat().map((one) => [one.id, one])).values()].flatMap((one): OwnedSnapshot[] => {
     const name = claimOf(one);
     return name === undefined ? [] : [{ snapshot: { ...one, madeFor: { namespace, name } }, owner: { is: 'target' } }];

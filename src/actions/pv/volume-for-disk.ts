@@ -1,6 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
-import { textsAt } from '../../inventory/fields.ts';
+import { numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { pvFactsOf, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
@@ -48,6 +48,10 @@ export function volumeForDisk(
   const driver = named.provisioner === IN_TREE_EBS ? EBS_CSI : named.provisioner;
   const volumeMode = was?.volumeMode ?? claim.volumeMode ?? 'Filesystem';
   const mountOptions = was ? textsAt(earlier, 'spec', 'mountOptions') : named.mountOptions;
+  const partition =
+    was &&
+    (textAt(earlier, 'spec', 'csi', 'volumeAttributes', 'partition') ??
+      numberAt(earlier, 'spec', 'awsElasticBlockStore', 'partition'));
   const zone = { key: ZONE_KEY, operator: 'In', values: [disk.zone] };
   return {
     apiVersion: 'v1',
@@ -64,6 +68,8 @@ export function volumeForDisk(
       csi: {
         driver,
         volumeHandle: disk.id,
+        // a copy of a disk has its partitions
+        ...(partition ? { volumeAttributes: { partition: String(partition) } } : {}),
         ...(volumeMode === 'Filesystem' && { fsType: was?.fsType ?? named.fsType ?? 'ext4' }),
       },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [zone] }] } },

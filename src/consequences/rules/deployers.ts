@@ -158,7 +158,11 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (isKind(is, ARGO, 'Application'))
     return syncs(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view)) ? throughSync(is, view) : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
-  if (kind === 'Restore') return [...(bringsDeployers(is, view) ? deployedData(view) : []), ...claimsBeside(is, view)];
+  // which deployers a backup has, and where they write, is not known here
+  if (kind === 'Restore')
+    return bringsDeployers(is, view)
+      ? [...deployedData(view), ...view.ofKind('', 'PersistentVolumeClaim')]
+      : claimsBeside(is, view);
   // of those that Flux deploys with, not all may be readable
   if (groupOf(is.object.apiVersion) === `source.${FLUX}`) return was ? [] : view.all().filter(hasFluxLabel);
   if (kind === 'CustomResourceDefinition' && !isOfDeployer(metadata.name)) return markedBy(metadata.name, view);

@@ -44,6 +44,12 @@ export function bringsDeployers(restore: Thing, view: ClusterView): boolean {
   return homes.some((place) => restoresInto(restore, place));
 }
 
+/** Whether it may bring a storage location back: those live in the namespace of Velero, as the Restore does. */
+export function bringsLocations(restore: Thing): boolean {
+  const isNamed = resourcesOf(restore).some((one) => /^(?:\*|bsl|backupstoragelocations?(?:\..*)?)$/i.test(one));
+  return isNamed && restoresInto(restore, restore.object.metadata.namespace);
+}
+
 const FLUX_HOMES = ['kustomize.toolkit.fluxcd.io/namespace', 'helm.toolkit.fluxcd.io/namespace'];
 
 /** Restored objects bear the marks that they had. Which ones the backup has is not known here. The backup keeps them, so nobody is asked. */

@@ -6,6 +6,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { mayStart, startedBy } from './started.ts';
+import { bringsLocations } from './restores.ts';
 
 const GROUP = 'velero.io';
 
@@ -33,7 +34,8 @@ export const veleroBackups: ConsequenceRule = {
     if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event), ...begunAgain(event)];
     if (thing && isKind(thing, GROUP, 'BackupStorageLocation'))
       return [...lostWithLocation(event, view), ...opensBucket(event, view), ...givenUp(event, view)];
-    if (event.is && isKind(event.is, GROUP, 'Restore')) return overwritten(event.is, view);
+    if (event.is && isKind(event.is, GROUP, 'Restore'))
+      return [...overwritten(event.is, view), ...(event.was ? [] : reopened(event.is))];
     return [];
   },
 };
@@ -121,6 +123,12 @@ function unlisted(location: Thing, view: ClusterView): Reaction[] {
   const isStored = ({ object }: Thing): boolean =>
     /^(?:Completed|PartiallyFailed)$/.test(textAt(object, 'status', 'phase') ?? '');
   return backupsIn(location, view).some(isStored) ? [] : [unknownBackups(location)];
+}
+
+/** A location comes back as it was in the backup: writable, though somebody may have made it read-only since. */
+function reopened(restore: Thing): Reaction[] {
+  const through = `${nameOf(restore)} may bring back a storage location that is writable, and Velero deletes the backups in it that have expired. Make the location by hand, with accessMode: ReadOnly`;
+  return bringsLocations(restore) ? [{ ...unknownBackups(restore), through }] : [];
 }
 
 /** Velero makes a Backup for each one that it finds in a bucket, and then treats it as its own. */
