@@ -78,9 +78,11 @@ describe('is blocked', () => {
     await place.edit('shop', { metadata: { annotations: { 'drctl/freeze': 'gone with the wind' } } });
     expect(await bench.plan()).toMatchObject({
       effect: 'blocked',
-      next: [expect.stringContaining('set spec.syncPolicy.automated as it was')],
+      next: [expect.stringContaining(`'drctl/freeze={"automated":{}}'`)],
       guards: [{ name: 'note', object: 'shop', overridable: false }],
     });
+    await place.edit('shop', { metadata: { annotations: { 'drctl/freeze': '{"automated":{}}' } } });
+    expect(await bench.plan()).toMatchObject({ effect: 'changes' });
   });
 
   it('while two sources still have one name (fact 22)', async () => {

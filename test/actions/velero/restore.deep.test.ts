@@ -135,7 +135,11 @@ describe('is blocked', () => {
     });
     expect(await bench.plan()).toMatchObject({
       effect: 'blocked',
-      next: [expect.stringContaining('point the claims back'), expect.stringContaining('a selector')],
+      next: [
+        expect.stringContaining('point the claims back'),
+        expect.stringContaining('a selector'),
+        expect.stringContaining('namespace-deleted'),
+      ],
     });
     expect((await place.api.list(RESTORES)).items).toEqual([]);
   });
