@@ -109,8 +109,11 @@ function onFreeVolume(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | un
   const name = `${claim.namespace}/${claim.name}`;
   const said = at.paired.get(name);
   const picker = pickerOf(claim, { pv, cloud: at.disks?.get(diskOf(pv)) }, at.since);
-  if (!picker || !isYoung(claim.createdAt ?? '', at) || said === pv.name || at.chosen.has(name)) return undefined;
-  const told = said === undefined ? 'Nothing says whose data is on it' : `The manifests say ${said}`;
+  // a dump of after the disaster only repeats what Kubernetes has picked
+  const isNamed = picker === 'somebody' && said === pv.name;
+  if (!picker || !isYoung(claim.createdAt ?? '', at) || isNamed || at.chosen.has(name)) return undefined;
+  const told =
+    said === undefined || said === pv.name ? 'Nothing says whose data is on it' : `The manifests say ${said}`;
   const text = `Claim ${name} was made after the disaster, and ${picker} gave it ${pv.name}, a volume that was free. ${told}. Look into it. If it is right: --choose ${name}=${pv.name}`;
   return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
 }

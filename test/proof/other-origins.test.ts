@@ -161,3 +161,21 @@ it.each([
   const files = [{ path: '/m/claim.json', text: JSON.stringify(claimObject({ name: 'data-db-0', volumeName })) }];
   expect(wrongIn(await look({ objects, files }, ['/m']))).toEqual(doubts);
 });
+
+it('a dump does not prove the volume that Kubernetes has picked: it may be of after the disaster', async () => {
+  const picked = claimObject({
+    name: 'data-db-0',
+    uid: 'new',
+    annotations: { 'pv.kubernetes.io/bound-by-controller': 'yes' },
+  });
+  const free = pvObject({
+    claim: 'shop/data-db-0',
+    uid: 'new',
+    phase: 'Bound',
+    driver: 'driver.longhorn.io',
+    boundByController: true,
+  });
+  const files = [{ path: '/m/pv.json', text: JSON.stringify(free) }];
+  const found = await look({ objects: [picked, free, ...running], files }, ['/m']);
+  expect(wrongIn(found)).toEqual([expect.stringContaining('Kubernetes gave it pv-0')]);
+});

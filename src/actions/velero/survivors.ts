@@ -99,7 +99,7 @@ export function survived(
               ? ['point the claims back at them (pv/rebind): no backup has what was written since']
               : []),
             'for claims whose volume is gone: give this step a selector that takes only those',
-            'for single members of a StatefulSet on EBS: abort this run, and start the runbook namespace-deleted, which takes their snapshots',
+            'for single members of a StatefulSet on EBS: abort this run, and start the runbook namespace-deleted, which restores them from snapshots',
           ],
         }
       : {

@@ -20,7 +20,7 @@ export function proofLines(findings: readonly Finding[], width: number): string[
     ...(look === undefined
       ? []
       : [
-          look.startsWith('drctl if-safe') ? 'If it is to run, start it:' : 'Find the cause:',
+          look.startsWith('drctl if-safe') ? 'If it should run, start it:' : 'Find the cause:',
           ...commandWrapped(look, width, ''),
         ]),
   ];

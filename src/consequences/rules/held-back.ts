@@ -30,7 +30,7 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
   const leaving = new Set(claimsBeingDeleted(view));
   const claims = keptByPods(view).map((thing): HeldBack => {
     const why = leaving.has(thing)
-      ? `The ${isTerminating(thing) ? 'claim is' : 'namespace of the claim is'} Terminating, and goes when its pod is replaced`
+      ? `${isTerminating(thing) ? 'The claim is Terminating, and' : 'Its namespace is Terminating, and the claim'} goes when its pod is replaced`
       : 'Its StatefulSet no longer wants this member, and deletes the claim with the pod (whenScaled: Delete)';
     return { thing, namespaces: [thing.object.metadata.namespace ?? ''], stuck: ROLLOUT, why };
   });
