@@ -33,12 +33,12 @@ phases:
       - id: retain
         title: Keep every volume when its claim is deleted
         uses: pv/retain
-        with: { namespace: '${{ params.namespace }}' }
+        with: { namespace: '${{ params.namespace }}', manifests: '${{ params.manifests }}' }
       - id: snapshot
         title: Take a snapshot of every volume
         uses: ebs/snapshot
         when: params.ebs
-        with: { namespace: '${{ params.namespace }}' }
+        with: { namespace: '${{ params.namespace }}', manifests: '${{ params.manifests }}' }
   - id: people
     title: Tell people, at the latest before users are let in
     needs: []

@@ -19,7 +19,7 @@ export interface ExpectedClaim {
   readonly annotations?: Readonly<Record<string, string>>;
   /** The PersistentVolume that a dump of the claim names: it was on that. */
   readonly wasOn?: string;
-  /** The PersistentVolume whose dump names the claim. */
+  /** The PersistentVolume that the manifests give the claim. Not from a dump of after the incident start. */
   readonly dumpedOn?: string;
   /** PersistentVolumes of the manifests that name no claim, and that no claim names. */
   readonly unpaired?: readonly string[];

@@ -1,6 +1,9 @@
-import type { KubeObject } from '../ports/read-world.ts';
+import { isDrctlError } from '../model/errors.ts';
+import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
-import { definedOf, pvFactsOf } from './persistent-volume.ts';
+import { isMadeAfter } from './lately.ts';
+import { readManifests } from './manifests.ts';
+import { definedOf, type PvFacts, pvFactsOf } from './persistent-volume.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /** The claim of a PersistentVolume of the manifests. A program or an operator may have made it. */
@@ -33,12 +36,51 @@ export function dumpedClaimsIn(objects: readonly KubeObject[], fallback?: string
     });
 }
 
-/** By `namespace/name` of a claim: the PersistentVolume that it names in the manifests, or else the one that names it there. */
-export function volumesByClaim(objects: readonly KubeObject[], fallback: string): ReadonlyMap<string, string> {
+/**
+ * By `namespace/name` of a claim: the PersistentVolume that it names in the manifests, or else the one that names it there.
+ * With `impactAt`, a dump does not count that shows a claim made or bound after that time: it only repeats what somebody did since.
+ */
+export function volumesByClaim(
+  objects: readonly KubeObject[],
+  fallback: string,
+  impactAt?: string,
+): ReadonlyMap<string, string> {
+  const isLate = ({ metadata, status }: KubeObject): boolean =>
+    isMadeAfter(metadata.creationTimestamp, impactAt) ||
+    isMadeAfter(textAt(status, 'lastPhaseTransitionTime'), impactAt);
+  const late = new Set(pairsIn(objects.filter(isLate), fallback).map(String));
+  return new Map(pairsIn(objects, fallback).filter((pair) => !late.has(String(pair))));
+}
+
+function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: string, volume: string][] {
   const naming = objects.flatMap(({ kind, metadata: { namespace = fallback, name }, spec }) => {
     const volume = kind === 'PersistentVolumeClaim' ? textAt(spec, 'volumeName') : undefined;
     return volume ? [{ namespace, name, volume }] : [];
   });
   const all = [...dumpedClaimsIn(objects, fallback), ...naming];
-  return new Map(all.map(({ namespace, name, volume }) => [`${namespace}/${name}`, volume]));
+  return all.map(({ namespace, name, volume }) => [`${namespace}/${name}`, volume]);
+}
+
+/**
+ * The PersistentVolumes in the manifests at `path` that are for claims of the namespace, whatever their phase.
+ * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
+ */
+export async function dumpedVolumesOf(
+  { namespace, manifests }: { readonly namespace?: string | undefined; readonly manifests?: string | undefined },
+  world: ReadWorld,
+  baseDir: string,
+): Promise<PvFacts[]> {
+  if (namespace === undefined || manifests === undefined) return [];
+  const files = await readManifests(world, manifests, baseDir).catch((error: unknown) => {
+    if (isDrctlError(error)) return [];
+    throw error;
+  });
+  const objects = files.map(({ object }) => object);
+  const named = new Set(
+    dumpedClaimsIn(objects, namespace).flatMap((one) => (one.namespace === namespace ? one.volume : [])),
+  );
+  return objects
+    .filter(({ kind }) => kind === 'PersistentVolume')
+    .map(pvFactsOf)
+    .filter(({ name, claim }) => claim?.namespace === namespace || named.has(name));
 }

@@ -108,7 +108,7 @@ function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: 
     claim,
     candidates,
     setAside,
-    certainty: certaintyOf(picked, own, claim),
+    certainty: certaintyOf(picked, own && !isDoubted(own, live, problems), claim),
     problems,
     free: candidates.length > 0 ? [] : (survey.strayed ?? []).filter((pv) => mayBe(pv, claim)),
     ...(own && { own }),
@@ -128,8 +128,14 @@ function isFilled({ pv }: Candidate, live: ClaimFacts | undefined): boolean {
   return isRestored && pv !== undefined && pv.name === live.volumeName;
 }
 
-function certaintyOf(picked: readonly Candidate[], own: OwnVolume | undefined, { chosen }: ExpectedClaim): Certainty {
-  if (own) return chosen === undefined ? 'certain' : 'chosen';
+/** Something speaks against the volume itself. A claim that is on another volume does not. */
+function isDoubted({ pv }: OwnVolume, live: ClaimFacts | undefined, problems: readonly Problem[]): boolean {
+  const isElsewhere = live?.volumeName !== undefined && live.volumeName !== pv.name;
+  return problems.some(({ code }) => code === 'owner' || (code === 'new-claim' && !isElsewhere));
+}
+
+function certaintyOf(picked: readonly Candidate[], isOwn: boolean | undefined, { chosen }: ExpectedClaim): Certainty {
+  if (isOwn) return chosen === undefined ? 'certain' : 'chosen';
   return picked.length === 0 ? 'none' : 'contested';
 }
 

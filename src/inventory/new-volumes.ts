@@ -107,7 +107,7 @@ function pickedProblem(
   live: ClaimFacts | undefined,
   { claim, impactAt }: Question,
 ): Problem | undefined {
-  const said = claim.wasOn ?? claim.dumpedOn;
+  const said = claim.dumpedOn;
   if (claim.chosen !== undefined || said === pv.name) return undefined;
   const isNew = live && !live.terminating && isMadeAfter(live.createdAt, impactAt);
   const picker = isNew && pickerOf(live, { pv, cloud }, impactAt);

@@ -109,7 +109,7 @@ function onFreeVolume(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | un
   const name = `${claim.namespace}/${claim.name}`;
   const said = at.paired.get(name);
   const picker = pickerOf(claim, { pv, cloud: at.disks?.get(diskOf(pv)) }, at.since);
-  // a dump of after the disaster only repeats what Kubernetes has picked
+  // a dump without its times may be of after the disaster, and only repeat what Kubernetes has picked
   const isNamed = picker === 'somebody' && said === pv.name;
   if (!picker || !isYoung(claim.createdAt ?? '', at) || isNamed || at.chosen.has(name)) return undefined;
   const told =

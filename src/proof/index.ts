@@ -193,7 +193,7 @@ async function claimsIn(
         one.namespace === namespace && one.handle ? [[one.name, one.disk ?? one.handle]] : [],
       ),
     ),
-    paired: said.pairedIn(namespace),
+    paired: said.pairedIn(namespace, since),
     chosen: new Set(chosen),
     choices,
     givenUp: new Set(givenUp),

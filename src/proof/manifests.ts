@@ -29,7 +29,7 @@ export interface FromManifests {
   /** The claims that these name. */
   readonly dumped: readonly DumpedClaim[];
   /** The PersistentVolume that they give each claim, by `namespace/name`. A claim without a namespace is in the given one. */
-  readonly pairedIn: (namespace: string) => ReadonlyMap<string, string>;
+  readonly pairedIn: (namespace: string, impactAt: string | undefined) => ReadonlyMap<string, string>;
   /** Claims of which they have a VolumeSnapshot. Without a namespace where the manifest names none. */
   readonly snapshotted: readonly { readonly namespace: string | undefined; readonly name: string }[];
   /** Some pod of them mounts a claim. */
@@ -65,7 +65,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     ),
     volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
     dumped: dumpedClaimsIn(objects),
-    pairedIn: (namespace) => volumesByClaim(objects, namespace),
+    pairedIn: (namespace, impactAt) => volumesByClaim(objects, namespace, impactAt),
     snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {
       const name = textAt(spec, 'source', 'persistentVolumeClaimName');
       return kind === 'VolumeSnapshot' && name !== undefined ? [{ namespace, name }] : [];

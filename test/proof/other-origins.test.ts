@@ -155,10 +155,14 @@ it.each([
   ['no volume', undefined, [expect.stringContaining('Nothing says whose data is on it')]],
   ['another volume', 'other', [expect.stringContaining('The manifests say other')]],
   ['this volume', 'pv-0', []],
-])('somebody has put a new claim on a free volume, and the manifests name %s', async (_, volumeName, doubts) => {
+  ['this volume, in a dump of since', 'pv-0', [expect.stringContaining('Nothing says whose data is on it')]],
+])('somebody has put a new claim on a free volume, and the manifests name %s', async (what, volumeName, doubts) => {
+  const createdAt = what.endsWith('since') ? AFTER : '2026-11-01T00:00:00Z';
   const free = { driver: 'driver.longhorn.io', handle: 'own', boundByController: true };
   const objects = [claim, pvObject({ claim: 'shop/data-db-0', uid: 'new', phase: 'Bound', ...free }), ...running];
-  const files = [{ path: '/m/claim.json', text: JSON.stringify(claimObject({ name: 'data-db-0', volumeName })) }];
+  const files = [
+    { path: '/m/claim.json', text: JSON.stringify(claimObject({ name: 'data-db-0', volumeName, createdAt })) },
+  ];
   expect(wrongIn(await look({ objects, files }, ['/m']))).toEqual(doubts);
 });
 

@@ -9,9 +9,8 @@ import {
   type NamespaceDisks,
   type OwnedSnapshot,
 } from '../../inventory/disks.ts';
-import { readManifests } from '../../inventory/manifests.ts';
+import { dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
@@ -19,7 +18,6 @@ import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
-import { isDrctlError } from '../../model/errors.ts';
 import { CLUSTER_TAG, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -107,30 +105,13 @@ async function withNamed(
 ): Promise<NamespaceDisks> {
   const [found, dumped] = await Promise.all([
     disksOfNamespace(namespace, world, situation, only),
-    manifests === undefined ? [] : dumpedHandles(manifests, namespace, world, situation),
+    dumpedVolumesOf({ namespace, manifests }, world, situation.baseDir),
   ]);
   const known = new Set(found.disks.map(({ volume }) => volume.id));
-  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped];
+  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];
   const ids = [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))].filter((id) => !known.has(id));
   if (!ids.some((id) => only?.includes(id) ?? true)) return found;
   return { ...found, disks: [...found.disks, ...(await disksById(ids, world, only)).disks] };
-}
-
-/** Protection does not wait for manifests that cannot be read: the steps that need them say so. */
-async function dumpedHandles(
-  path: string,
-  namespace: string,
-  world: ReadWorld,
-  { baseDir }: Situation,
-): Promise<string[]> {
-  const files = await readManifests(world, path, baseDir).catch((error: unknown) => {
-    if (isDrctlError(error)) return [];
-    throw error;
-  });
-  return files
-    .filter(({ object }) => object.kind === 'PersistentVolume')
-    .map(({ object }) => pvFactsOf(object))
-    .flatMap(({ claim, handle }) => (claim?.namespace === namespace ? (handle ?? []) : []));
 }
 
 /** A person who names a volume knows whose it is. */

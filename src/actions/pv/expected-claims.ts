@@ -17,6 +17,7 @@ export interface ClaimSources {
   readonly choose?: Readonly<Record<string, string>>;
   /** Names of claims for which volumes wait. */
   readonly awaited?: readonly string[];
+  readonly impactAt?: string;
 }
 
 /** Every claim that should be there again, by name; what a manifest asks for wins over a bare name. */
@@ -27,8 +28,8 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
   for (const claim of manifests.flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
     claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
-  const dumped = volumesByClaim(manifests, namespace);
-  const paired = new Set(dumped.values());
+  const dumped = volumesByClaim(manifests, namespace, sources.impactAt);
+  const paired = new Set(volumesByClaim(manifests, namespace).values());
   const unpaired = manifests.flatMap(({ kind, metadata: { name }, spec }) =>
     kind === 'PersistentVolume' && fieldOf(spec, 'claimRef') === undefined && !paired.has(name) ? name : [],
   );

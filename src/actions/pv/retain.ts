@@ -8,6 +8,7 @@ import {
   snapshotsOfNamespace,
 } from '../../inventory/disks.ts';
 import { isChosenFor } from '../../inventory/choices.ts';
+import { dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { evidenceOf, inventoryOf } from '../../inventory/inventory.ts';
 import { withSharers } from '../../inventory/survey.ts';
@@ -29,6 +30,11 @@ const input = z
       .describe('Every PV whose claimRef is in this namespace, whatever its phase'),
     selector: z.string().min(1).optional().describe('Every PV that this label selector matches'),
     names: z.array(z.string().min(1)).min(1).optional().describe('These PVs, by name'),
+    manifests: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('With namespace: it is no fault if none is left, where a dump among these manifests names one'),
     ifAny: z.boolean().optional().describe('It is no fault if there is none, as on a new cluster'),
   })
   .refine(
@@ -50,6 +56,8 @@ interface Seen {
   readonly loose: number;
   /** Of volumes that were made for such claims, where nothing else is left. */
   readonly snapshots: readonly OwnedSnapshot[];
+  /** PersistentVolumes of the namespace that the manifests have, where the cluster has none. */
+  readonly dumped: number;
   /** Looked at again, only those items: one that is gone meanwhile needs nothing more. */
   readonly again: boolean;
   /** A namespace with volumes whose name is nearly the given one. */
@@ -106,6 +114,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   return {
     loose: there.size > 0 ? 0 : disks.length,
     snapshots: isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace) : [],
+    dumped: isAllGone ? (await dumpedVolumesOf(given, world, situation.baseDir)).length : 0,
     volumes: again ? volumes.filter(({ name }) => again.has(name)) : volumes,
     missing: (only ? [] : (given.names ?? [])).filter((name) => !there.has(name)),
     again: only !== undefined,
@@ -154,7 +163,7 @@ function nameOf(pv: KubeObject): string {
 
 function plan(
   given: Input,
-  { volumes, missing, again, loose, snapshots, meant }: Seen,
+  { volumes, missing, again, loose, dumped, snapshots, meant }: Seen,
   { endpoint }: Situation,
 ): Planned {
   const evidence = [evidenceOf('Volumes in scope', inventoryOf({ volumes, claims: [], attachments: [], nodes: [] }))];
@@ -172,6 +181,11 @@ function plan(
     };
   if (volumes.length === 0 && given.ifAny === true)
     return { effect: 'satisfied', because: `${scopeOf(given)} matches no PersistentVolume` };
+  if (dumped > 0)
+    return {
+      effect: 'satisfied',
+      because: `${scopeOf(given)} matches no PersistentVolume: none is left to be kept. The manifests have ${counted(dumped, 'volume')}`,
+    };
   if (volumes.length === 0 && !again) return nothingLeft(given, snapshots, meant);
   const items = volumes.filter((pv) => pv.policy !== 'Retain').map((pv) => itemOf(pv, endpoint));
   const mind = writtenBackText(volumes);

@@ -111,11 +111,12 @@ function isScaledByOthers(manifest: KubeObject): boolean {
 }
 
 /** What a person said on the command line wins over what the runbook says. */
-function sourcesOf({ namespace, statefulSets, choose }: Wanted, { choices }: Situation) {
+function sourcesOf({ namespace, statefulSets, choose }: Wanted, { choices, impactAt }: Situation) {
   const chosen = { ...choose, ...choicesIn(namespace, choices) };
   return {
     namespace,
     ...(statefulSets && { statefulSets }),
+    ...(impactAt !== undefined && { impactAt }),
     ...(Object.keys(chosen).length > 0 && { choose: chosen }),
   };
 }

@@ -130,6 +130,21 @@ describe('pv/retain', () => {
     expect(blockedBecause(await planIn(pvRetain, shop, { noCloud: true }))).toContain('matches no PersistentVolume');
   });
 
+  it.each([
+    ['Bound', 'shop/data', 'satisfied'],
+    ['Released', 'shop/data', 'satisfied'],
+    ['Bound', 'other/data', 'blocked'],
+  ])('where none is left, and a dump has a %s volume of %s: %s', async (phase, claim, effect) => {
+    const files = [{ path: '/m/pv.json', text: JSON.stringify(pvObject({ phase, claim })) }];
+    const planned = await planIn(pvRetain, { ...shop, manifests: '/m' }, { files, noCloud: true });
+    expect(planned.effect).toBe(effect);
+  });
+
+  it('does not wait for manifests that cannot be read', async () => {
+    const still = { objects: [pvObject({ policy: 'Delete' })], files: [{ path: '/m/a.yaml', text: '{' }] };
+    expect(changesIn(await planIn(pvRetain, { ...shop, manifests: '/m' }, still))).toHaveLength(1);
+  });
+
   it('is satisfied when all in scope say Retain', async () => {
     const planned = await planIn(pvRetain, shop, {
       objects: [pvObject(), pvObject({ name: 'pv-1', handle: 'vol-1' })],

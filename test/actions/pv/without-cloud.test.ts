@@ -120,7 +120,7 @@ it('a disk is not put where no node can use it, by whatever label its driver nam
 });
 
 it('a dump of the claims says which volume each was on, where the volumes do not any more', async () => {
-  const dump = { ...claimObject({ volumeName: 'freed' }), status: {} };
+  const dump = { ...claimObject({ volumeName: 'freed', createdAt: '2026-11-01T00:00:00Z' }), status: {} };
   const files = [{ path: '/m/claims.json', text: JSON.stringify(dump) }];
   const given = { namespace: 'shop', manifests: '/m' };
   const freed = rbd({ name: 'freed', claim: undefined, phase: 'Available' });
@@ -142,6 +142,19 @@ it.each([
   const planned = await planIn(pvRebind, given, { objects, files, noCloud: true }, { impactAt });
   expect(planned.effect).toBe(effect);
   expect(JSON.stringify(planned).includes('--choose shop/data-kafka-0=other')).toBe(effect === 'blocked');
+});
+
+it.each([
+  ['the claim', [claimObject()]],
+  ['the volume', [rbd({ phase: 'Bound', phaseSince: AFTER })]],
+  ['both, where only the claim has a time', [claimObject(), rbd({ phase: 'Bound' })]],
+])('a dump of after the incident start does not prove what somebody has paired: %s', async (_, dumps) => {
+  const files = dumps.map((one, index) => ({ path: `/m/${index}.json`, text: JSON.stringify(one) }));
+  const objects = [...around, rbd({ phase: 'Bound', uid: 'new-uid', boundByController: true }), claimObject()];
+  const given = { namespace: 'shop', manifests: '/m', claims: ['data-kafka-0'] };
+  const planned = await planIn(pvRebind, given, { objects, files, noCloud: true }, { impactAt });
+  expect(blockedBecause(planned)).toContain('nothing says whose data is on it');
+  expect(blockedBecause(planned)).not.toContain('certain');
 });
 
 describe('claims that no manifest names', () => {
