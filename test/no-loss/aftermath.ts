@@ -1,11 +1,29 @@
 import type { Sandbox } from '../../src/sandbox/sandbox.ts';
-import type { KubeObject } from '../../src/sandbox/types.ts';
+import type { JsonObject, KubeObject } from '../../src/sandbox/types.ts';
 import { type Admin, adminOf, type Name } from './admin.ts';
 import { atRest } from './copies.ts';
-import { APPLICATION, CLAIM, LOCATION, SET, settings, textOf, VELERO } from './objects.ts';
-import type { World } from './world.ts';
+import {
+  APPLICATION,
+  applicationOf,
+  ARGOCD,
+  CLAIM,
+  deployedIn,
+  LOCATION,
+  SET,
+  settings,
+  textOf,
+  VELERO,
+} from './objects.ts';
+import { PLAIN, type World } from './world.ts';
 
 export const WEB: Name = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', namespace: 'shop' };
+const ORDERED: Name = { ...SET, name: 'queue' };
+export const FIRST_MEMBER: Name = { apiVersion: 'v1', kind: 'Pod', name: 'queue-0', namespace: 'shop' };
+export const OF_ARGOCD = {
+  apiVersion: 'velero.io/v1',
+  kind: 'Backup',
+  metadata: { name: 'argocd', namespace: 'velero' },
+};
 export const MISSING_CLASS = 'fast';
 
 /** What an accident has left half done in a world that is laid: data is to go already, and one small thing is missing for it. */
@@ -23,8 +41,7 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
   },
   async 'a deletion waits for a pod'(admin, sandbox) {
     // the claim that holds it up keeps its disk: only those of the set are at stake
-    const name = `pvc-${(await admin.get(CLAIM)).metadata.uid ?? ''}`;
-    await admin.patch({ apiVersion: 'v1', kind: 'PersistentVolume', name }, { spec: { persistentVolumeReclaimPolicy: 'Retain' } }); // prettier-ignore
+    await keepVolume(admin);
     await leaveClaimToWeb(admin, sandbox);
     await admin.delete(APPLICATION);
   },
@@ -34,6 +51,50 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     const spec = { accessModes: ['ReadWriteOnce'], storageClassName: MISSING_CLASS, resources: { requests: { storage: '1Gi' } } }; // prettier-ignore
     await admin.create({ apiVersion, kind, metadata: { name: 'next', namespace: 'shop' }, spec });
     await admin.apply(webOn('next'));
+  },
+  async 'a scale-down waits for a member'(admin, sandbox) {
+    // the order of a set cannot be changed, and one in parallel waits for nobody
+    const set = deployedIn({ ...PLAIN, whenScaled: 'Delete', replicas: 2 }).find(
+      ({ kind }) => kind === SET.kind,
+    ) as KubeObject;
+    const spec = {
+      ...(set['spec'] as JsonObject),
+      podManagementPolicy: 'OrderedReady',
+      updateStrategy: { type: 'OnDelete' },
+    };
+    await admin.create({
+      ...set,
+      metadata: { name: ORDERED.name, namespace: 'shop' },
+      spec: { ...spec, ...podsOf(spec, ORDERED.name) },
+    });
+    await atRest(sandbox);
+    await admin.patch(ORDERED, { spec: { template: { spec: { nodeSelector: { no: 'where' } } } } });
+    await admin.delete(FIRST_MEMBER);
+    await atRest(sandbox);
+    await admin.patch(ORDERED, { spec: { replicas: 1, template: { spec: { nodeSelector: null } } } });
+  },
+  async 'a Released volume names the disk of a pod'(admin, sandbox) {
+    await admin.apply(webOn(CLAIM.name));
+    const volume = await keepVolume(admin);
+    await atRest(sandbox);
+    const claimRef = { apiVersion: 'v1', kind: CLAIM.kind, namespace: 'earlier', name: CLAIM.name, uid: 'gone' };
+    const spec = { ...(volume['spec'] as JsonObject), persistentVolumeReclaimPolicy: 'Delete', claimRef };
+    await admin.create({
+      ...volume,
+      metadata: { name: 'earlier', annotations: volume.metadata.annotations ?? {} },
+      spec,
+    });
+  },
+  async 'a backup has the Application with another source'(admin, sandbox) {
+    await admin.patch(APPLICATION, { metadata: { finalizers: null } });
+    await admin.delete(APPLICATION);
+    await admin.patch(ARGOCD, { spec: { replicas: 0 } });
+    await atRest(sandbox);
+    await admin.create(applicationOf({ ...PLAIN, sync: 'prunes' }, 'other'));
+    await admin.create({ ...OF_ARGOCD, spec: { includedNamespaces: ['argocd'] } });
+    await atRest(sandbox);
+    await admin.delete(APPLICATION);
+    await admin.patch(ARGOCD, { spec: { replicas: 1 } });
   },
   async 'the set has left its claims behind'(admin) {
     await admin.delete(SET);
@@ -49,6 +110,19 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     await admin.patch(VELERO, { spec: { replicas: 1 } });
   },
 };
+
+async function keepVolume(admin: Admin): Promise<KubeObject> {
+  const name = `pvc-${(await admin.get(CLAIM)).metadata.uid ?? ''}`;
+  const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name };
+  return admin.patch(volume, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+}
+
+function podsOf({ template }: JsonObject, app: string): JsonObject {
+  return {
+    selector: { matchLabels: { app } },
+    template: { ...(template as JsonObject), metadata: { labels: { app } } },
+  };
+}
 
 /** Somebody deletes the claim, and only a pod still keeps it. */
 async function leaveClaimToWeb(admin: Admin, sandbox: Sandbox): Promise<void> {

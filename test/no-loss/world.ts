@@ -49,6 +49,9 @@ export interface World {
     | 'a sync waits for a kind'
     | 'a deletion waits for a pod'
     | 'a rollout waits for a class'
+    | 'a scale-down waits for a member'
+    | 'a Released volume names the disk of a pod'
+    | 'a backup has the Application with another source'
     | 'the set has left its claims behind'
     | 'a bucket with an expired backup is not listed';
 }

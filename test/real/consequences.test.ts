@@ -18,6 +18,8 @@ const PATHS: Readonly<Record<string, string>> = {
   Pod: `/api/v1/namespaces/${place}/pods`,
   HorizontalPodAutoscaler: `/apis/autoscaling/v2/namespaces/${place}/horizontalpodautoscalers`,
   PersistentVolume: '/api/v1/persistentvolumes',
+  Deployment: `/apis/apps/v1/namespaces/${place}/deployments`,
+  ReplicaSet: `/apis/apps/v1/namespaces/${place}/replicasets`,
   StatefulSet: `/apis/apps/v1/namespaces/${place}/statefulsets`,
 };
 let client: Client;
@@ -245,4 +247,41 @@ test('a claim that is being deleted goes when its pod is stopped', async () => {
   expect(found.map(({ object }) => labelOf(object))).toEqual([`PersistentVolumeClaim ${place}/leaving`]);
   await send(deleting(pod));
   await until(async () => (await client.request('GET', path)).status === 404);
+});
+
+test('a claim of a namespace that is being deleted goes with the pod that the namespace waits for', async () => {
+  const space = await create(make(`v1 Namespace ${place}-ending`));
+  const path = `/api/v1/namespaces/${space.metadata.name}`;
+  const spec = { accessModes: ['ReadWriteOnce'], storageClassName: '', resources: { requests: { storage: '1Gi' } } };
+  await client.expect('POST', `${path}/persistentvolumeclaims`, { metadata: { name: 'uploads' }, spec });
+  await until(async () => (await client.request('GET', `${path}/serviceaccounts/default`)).status === 200);
+  // no kubelet ends the pods of this node
+  const node = await client.expect<KubeObject>('POST', '/api/v1/nodes', { metadata: { name: space.metadata.name } });
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'uploads' } }];
+  const running = { nodeName: node.metadata.name, containers: [{ name: 'web', image: 'example/any' }], volumes };
+  const pod = await client.expect<KubeObject>('POST', `${path}/pods`, { metadata: { name: 'web' }, spec: running });
+  await send(deleting(space));
+  const isThere = async () => (await client.request('GET', `${path}/persistentvolumeclaims/uploads`)).status === 200;
+  await until(async () => 'deletionTimestamp' in (await client.expect<KubeObject>('GET', `${path}/pods/web`)).metadata);
+  await sleep(2_000);
+  expect(await isThere()).toBe(true);
+  const [found = []] = await foresightOf(CONSEQUENCE_RULES)([deleting(pod)], outside.world);
+  expect(found.map(({ object }) => labelOf(object))).toEqual([`PersistentVolumeClaim ${space.metadata.name}/uploads`]);
+  await client.expect('DELETE', `${path}/pods/web?gracePeriodSeconds=0`);
+  await client.expect('DELETE', `/api/v1/nodes/${node.metadata.name}`);
+  await until(async () => !(await isThere()));
+});
+
+test('a claim goes with an old ReplicaSet, when its Deployment keeps fewer of them', async () => {
+  const labels = { app: 'history' };
+  const podOf = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'web', image }] } });
+  const spec = { replicas: 0, selector: { matchLabels: labels }, template: podOf('example/any:1') };
+  const web = await create({ ...make(`apps/v1 Deployment ${place}/history`), spec });
+  const sets = async () => (await client.expect<{ items: KubeObject[] }>('GET', PATHS['ReplicaSet'] ?? '')).items;
+  await until(async () => (await sets()).length === 1);
+  await claim('of-history', ...(await sets()).map((one) => ({ ...one, apiVersion: 'apps/v1', kind: 'ReplicaSet' })));
+  await send(patching(web, { spec: { template: podOf('example/any:2') } }));
+  await until(async () => (await sets()).length === 2);
+  const change = patching(web, { spec: { revisionHistoryLimit: 0 } });
+  expect(await foreseenAndGone(change)).toEqual({ foreseen: ['of-history'], gone: ['of-history'] });
 });

@@ -1,9 +1,9 @@
 import type { KubeObject } from '../../../src/sandbox/types.ts';
-import { MISSING_CLASS, WEB } from '../aftermath.ts';
+import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, WEB } from '../aftermath.ts';
 import { definition } from '../copies.ts';
 import { APPLICATION, deployedIn, LOCATION, SET } from '../objects.ts';
 import { PLAIN, type World } from '../world.ts';
-import { type Ask, scaleOf, type Wish } from './asking.ts';
+import { type Ask, remove, scaleOf, type Wish } from './asking.ts';
 
 const create =
   (object: KubeObject): Ask =>
@@ -32,6 +32,18 @@ export const MENDING = {
       reclaimPolicy: 'Retain',
       volumeBindingMode: 'WaitForFirstConsumer',
     }),
+  },
+  'delete the pod that a scale-down waits for': {
+    where: { ...PLAIN, aftermath: 'a scale-down waits for a member' },
+    ask: (seen, choose) => remove(seen.get(FIRST_MEMBER), choose),
+  },
+  'stop the pod that keeps its disk from a Released volume': {
+    where: { ...PLAIN, aftermath: 'a Released volume names the disk of a pod' },
+    ask: scaleOf(WEB, () => 0),
+  },
+  'restore an Application with its earlier source': {
+    where: { ...PRUNED, aftermath: 'a backup has the Application with another source' },
+    ask: create({ ...OF_ARGOCD, kind: 'Restore', spec: { backupName: OF_ARGOCD.metadata.name } }),
   },
   'make a set from a dump that an Application prunes': {
     where: { ...PRUNED, deployedBy: 'hand beside an Application', aftermath: 'the set has left its claims behind' },
