@@ -1,13 +1,13 @@
 import { dirname } from 'node:path/posix';
 import { isArchived } from './apart.ts';
 import { belowAmong } from './below.ts';
-import { deploymentsOf, isSameLabel } from './deployments.ts';
+import { isSameLabel } from './deployments.ts';
 import { hasPlainName, type Surroundings } from './identity.ts';
 import { isKustomizationFile } from './kustomization.ts';
 import { isManaged } from './managed.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { keyInCluster } from './moves.ts';
-import { takenFrom } from './prune.ts';
+import { takenFrom, takenWith } from './prune.ts';
 import type { Standing } from './standing.ts';
 
 /**
@@ -48,7 +48,7 @@ export function unaccountedFor(
 
 /** A deployer counts only where drctl does not know who deploys it: else what it deploys counts. */
 function holdsData(one: Manifest): boolean {
-  const cascades = !isManaged(one.owner) && deploymentsOf(one).some(({ owner }) => owner.cascades);
+  const cascades = one.deploys !== undefined && !isManaged(one.owner) && takenWith(one, one.deploys) !== undefined;
   return cascades || takenFrom(one) !== undefined || one.installs !== undefined;
 }
 

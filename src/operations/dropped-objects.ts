@@ -183,3 +183,15 @@ export function takenOverBySet(before: Scan, after: Scan, surroundings: Surround
       : [];
   });
 }
+
+/**
+ * Those of `gone` whose Application leaves its set, while another one takes its name. Argo CD knows objects by that name: the new Application
+ * prunes what the old one has left behind (fact 58).
+ */
+export function ofNamesakes(gone: readonly Manifest[], leaving: readonly Leaving[], after: Scan): Manifest[] {
+  const there = new Set(after.manifests.filter((one) => one.deploys).map(labelOf));
+  const taken = new Set(
+    leaving.flatMap(({ manifest }) => (isOfSet(manifest) && there.has(labelOf(manifest)) ? labelOf(manifest) : [])),
+  );
+  return gone.filter(({ owner }) => taken.has(owner?.label ?? ''));
+}

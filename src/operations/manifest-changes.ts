@@ -27,6 +27,7 @@ import {
   droppedByRedefinition,
   droppedBySet,
   inSameSync,
+  ofNamesakes,
   syncedFirst,
   takenOverBySet,
 } from './dropped-objects.ts';
@@ -101,10 +102,10 @@ export async function compareScans(
     ...chosenAnew(standing.before, standing.after),
     ...inLostFolder(standing),
   ]);
-  const { recomputed, ...known } = certainOf(
+  const { recomputed, ...known } = await certainOf(
     await judgedChanges(earlier, later, standing, { surroundings, duplicates }),
     hidden,
-    standing,
+    { ...earlier, manifests: standing.before },
   );
   const told = [
     ...[...known.pruned, ...known.handedOver].map(({ manifest }) => manifest),
@@ -158,6 +159,9 @@ type Judged = Omit<ManifestChanges, 'unaccounted' | 'stuck'> & {
   readonly recomputed: readonly Manifest[];
 };
 
+/** Its `pruned` lacks what goes or stays with an owner. `settled` are as they were found, whatever becomes of their owner. */
+type Found = Judged & { readonly settled: ReadonlySet<Manifest> };
+
 /** A path such as `overlays/{{env}}` has lost one of its folders. An Application that reads that one cannot sync, unless its cluster is gone too. */
 function inLostFolder({ before, after }: Standing): Manifest[] {
   const labels = new Set(after.flatMap(({ owner }) => [owner?.label, owner?.oneOf?.label]));
@@ -167,19 +171,29 @@ function inLostFolder({ before, after }: Standing): Manifest[] {
 }
 
 /** What drctl can no longer compute may still be there: an object of a set with another template or of another source, or one whose new name has a variable. */
-function certainOf(known: Judged, hidden: ReadonlySet<Manifest>, { before }: Standing): Judged {
+async function certainOf({ settled, ...known }: Found, hidden: ReadonlySet<Manifest>, before: Scan): Promise<Judged> {
   const renamed = known.moved.filter(({ after }) => isManaged(after.owner) && !hasPlainName(after));
   const open = new Set([...hidden, ...renamed.map((one) => one.before)]);
-  const below = belowAmong(before);
+  const below = belowAmong(before.manifests);
   for (const one of open) for (const next of below(one)) open.add(next);
   // what prunes itself is listed as a copy that has an owner
   const placeOf = ({ file, ordinal }: Manifest): string => `${file}\0${ordinal}`;
   const places = new Set([...hidden].filter(({ deploysItself }) => deploysItself).map(placeOf));
+  const isCertain = ({ manifest }: Pruned): boolean => !open.has(manifest) && !places.has(placeOf(manifest));
+  // what may still be there takes nothing along
+  const pruned = await withOwners(before, known.pruned.filter(isCertain), settled);
   return {
     ...known,
     moved: known.moved.filter((one) => !open.has(one.before)),
-    pruned: known.pruned.filter(({ manifest }) => !open.has(manifest) && !places.has(placeOf(manifest))),
+    pruned: pruned.filter(isCertain),
   };
+}
+
+function onceBuilt(one: Pruned, { wasBefore }: Stuck): Pruned {
+  const { owner } = one.manifest;
+  return owner && wasBefore(owner)
+    ? { ...one, because: `${one.because}; only once ${owner.label} can be built, which it cannot now` }
+    : one;
 }
 
 async function judgedChanges(
@@ -187,7 +201,7 @@ async function judgedChanges(
   later: Scan,
   standing: Standing,
   { surroundings, duplicates }: { readonly surroundings: Surroundings; readonly duplicates: readonly Duplicate[] },
-): Promise<Judged> {
+): Promise<Found> {
   const before = { ...earlier, manifests: standing.before };
   const after = { ...later, manifests: standing.after };
   const [isDeployed, isInstalled] = [prunableAmong(before.manifests), installedAmong(before.manifests)];
@@ -242,23 +256,22 @@ async function judgedChanges(
     recomputed: [...recomputedAmong(kept), ...sentElsewhere(kept), ...renamedUnowned(found.moved, isPrunable)],
     unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
-    pruned: await withOwners(
-      before,
-      [
-        // an object without data is made again as it was
-        ...handedOver.filter(({ takes }) => takes !== undefined),
-        ...moved.map((one) => prunedOf(one.before, values.get(one.before), mayBeSame(one) ? PERHAPS_MOVED : MOVED)),
-        ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
-        ...uninstalled(kept.filter((one) => isManaged(one.before.owner))),
-        ...remade.pruned,
-        ...leaving
-          .filter(({ manifest }) => !told.has(manifest) && (hasPlainName(manifest) || manifest.member !== undefined))
-          .map((one) =>
-            prunedOf(one.manifest, values.get(one.manifest), `${one.because}${orChart}`, one.isOwnerDeleted),
-          ),
-      ].filter(({ manifest }) => !isStuck(manifest)),
-      new Set([...[...handovers, ...leaving].map(({ manifest }) => manifest), ...inSameSync(gone, dropping)]),
-    ),
+    pruned: [
+      // an object without data is made again as it was
+      ...handedOver.filter(({ takes }) => takes !== undefined),
+      ...moved.map((one) => prunedOf(one.before, values.get(one.before), mayBeSame(one) ? PERHAPS_MOVED : MOVED)),
+      ...removed.map((one) => prunedOf(one, values.get(one), found.elsewhere.has(one) ? ELSEWHERE : whyGone(one))),
+      ...uninstalled(kept.filter((one) => isManaged(one.before.owner))),
+      ...remade.pruned,
+      ...leaving
+        .filter(({ manifest }) => !told.has(manifest) && (hasPlainName(manifest) || manifest.member !== undefined))
+        .map((one) => prunedOf(one.manifest, values.get(one.manifest), `${one.because}${orChart}`, one.isOwnerDeleted)),
+    ].flatMap((one) => (isStuck(one.manifest) ? [] : onceBuilt(one, stuck))),
+    settled: new Set([
+      ...[...handovers, ...leaving].map(({ manifest }) => manifest),
+      ...inSameSync(gone, dropping),
+      ...ofNamesakes(gone, leaving, after),
+    ]),
   };
 }
 

@@ -16,6 +16,8 @@ export interface Stuck {
   readonly nameOf: (label: string) => string;
   /** An owner of the same name in another cluster may well sync. */
   readonly has: (owner: Owner | undefined) => boolean;
+  /** One that could not be built before the change either. Git may lack a file that the owner gets, so its deletions are still listed. */
+  readonly wasBefore: (owner: Owner) => boolean;
 }
 
 /**
@@ -47,6 +49,9 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
   // a Map gives what is added while it is read
   for (const key of stuck.keys())
     for (const { above, owner } of unread) if (above === key) stuck.set(keyOf(owner), owner);
+  const old = new Set(
+    deployments.filter((one) => fails(one) && before.stuck.has(readFrom(one))).map(({ owner }) => keyOf(owner)),
+  );
   const all = [...stuck.values()];
   const everywhere = new Set(all.filter(({ home }) => home.includes('${')).map(({ label }) => label));
   return {
@@ -57,6 +62,7 @@ export async function stuckIn(before: Scan, after: Scan, broken: ReadonlySet<Man
       return isElsewhere && homes.length > 0 ? `${label} (${homes.join(', ')})` : label;
     },
     has: (owner) => owner !== undefined && (stuck.has(keyOf(owner)) || everywhere.has(owner.label)),
+    wasBefore: (owner) => old.has(keyOf(owner)),
   };
 }
 

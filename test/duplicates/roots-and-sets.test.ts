@@ -207,3 +207,76 @@ describe('sets that a kustomization builds, and whose owner is not in the reposi
     expect(await findingsOf(Object.fromEntries(files))).toEqual([expect.stringMatching(`^${certainty} Persistent`)]);
   });
 });
+
+describe('a deployer that leaves the list of a root which is not in Git', () => {
+  const finalizer = '  finalizers: [resources-finalizer.argocd.argoproj.io]\n';
+  const chart = '{repoURL: "https://charts.example", chart: db, targetRevision: 1.0.0}';
+  const target = `destination: {server: "https://kubernetes.default.svc", namespace: db}`;
+  const head = (kind: string, more = ''): string =>
+    `apiVersion: argoproj.io/v1alpha1\nkind: ${kind}\nmetadata:\n  name: db\n  namespace: argocd\n${more}`;
+  const byClusters = `generators: [{clusters: {}}], template: {metadata: {name: "{{name}}-db"}, spec: {source: ${chart}, ${target}}}`;
+  const names = ['db', 'web', 'mail', 'wiki'];
+  const list = (all: readonly string[]): string => `resources: [${all.map((one) => `../base/${one}`).join(', ')}]\n`;
+
+  it.each([
+    ['a chart', `${head('Application', finalizer)}spec: {source: ${chart}, ${target}}\n`, true],
+    ['several charts', `${head('Application', finalizer)}spec: {sources: [${chart}], ${target}}\n`, true],
+    ['a chart, by a set', `${head('ApplicationSet')}spec: {${byClusters}}\n`, true],
+    ['a chart, without the finalizer', `${head('Application')}spec: {source: ${chart}, ${target}}\n`, false],
+  ])('is named if it takes along what it made of %s', async (_, db, isNamed) => {
+    const files = names.flatMap((name): [string, string][] => [
+      [`base/${name}/app.yaml`, name === 'db' ? db : application(name, `work/${name}`)],
+      [`base/${name}/kustomization.yaml`, 'resources: [app.yaml]\n'],
+    ]);
+    const before = {
+      ...Object.fromEntries(files),
+      'apps/kustomization.yaml': list(names),
+      'work/web/claim.yaml': claim,
+    };
+    const { changes } = await after(before, { 'apps/kustomization.yaml': list(names.slice(1)) });
+    const told = [...(changes?.unaccounted ?? []), ...(changes?.pruned ?? []).map(({ manifest: one }) => one)];
+    expect(told.some(({ name }) => name === 'db')).toBe(isNamed);
+  });
+});
+
+it('an owner that could not be built before either deletes only once it can', async () => {
+  const before = {
+    'clusters/prod/apps.yaml': flux('apps', './apps'),
+    'apps/kustomization.yaml': 'resources: [claim.yaml, missing.yaml]\n',
+    'apps/claim.yaml': claim,
+  };
+  const { changes } = await after(before, { 'apps/kustomization.yaml': 'resources: [missing.yaml]\n' });
+  expect(changes?.pruned.map(({ because }) => because)).toEqual([expect.stringContaining('only once')]);
+});
+
+it('a Namespace whose second owner reads another repository now is not judged, and takes nothing along', async () => {
+  const namespace = manifest('v1', 'Namespace', 'shop');
+  const upstream = `${manifest('source.toolkit.fluxcd.io/v1', 'GitRepository', 'upstream', 'flux-system')}spec: {url: "https://git.example/other/op"}\n`;
+  const before = {
+    'clusters/prod/apps.yaml': flux('apps', './apps'),
+    'apps/all.yaml': `${namespace}---\n${claim}`,
+    'apps/op.yaml': flux('op', './op'),
+    'op/namespace.yaml': namespace,
+  };
+  const moved = `${flux('op', './deploy').replace('name: flux-system}', 'name: upstream}')}---\n${upstream}`;
+  const { changes } = await after(before, { 'apps/op.yaml': moved }, 'op/namespace.yaml');
+  expect(changes?.pruned).toEqual([]);
+  expect(changes?.unaccounted.map(({ kind }) => kind)).toEqual(['Namespace']);
+});
+
+it('an Application that goes to another set under its name prunes what the first one has left behind', async () => {
+  const setOf = (name: string): string =>
+    `${manifest('argoproj.io/v1alpha1', 'ApplicationSet', name, 'argocd')}spec:
+  syncPolicy: {preserveResourcesOnDeletion: true}
+  generators: [{git: {repoURL: "https://git.example/acme/ops", directories: [{path: "${name}/*"}]}}]
+  template:
+    metadata: {name: "{{path.basename}}"}
+    spec:
+      source: {repoURL: "https://git.example/acme/ops", path: "{{path}}"}
+      destination: {server: "https://kubernetes.default.svc", namespace: ${name}}
+`;
+  const data = manifest('v1', 'PersistentVolumeClaim', 'data');
+  const before = { 'sets/media.yaml': setOf('media'), 'sets/tools.yaml': setOf('tools'), 'media/a/claim.yaml': data };
+  const { changes } = await after(before, { 'tools/a/claim.yaml': data }, 'media/a/claim.yaml');
+  expect(changes?.pruned.map(({ manifest: one }) => one.kind)).toContain('PersistentVolumeClaim');
+});
