@@ -38,9 +38,16 @@ export function manifestOf(object: ReadObject, source: TextSource, unrendered?: 
     ...(unrendered !== undefined && { unrendered }),
     ...(deploys && { deploys }),
     ...(installs && { installs }),
+    ...(kind === 'StatefulSet' && deletesClaims(value['spec']) && { ownsClaims: true }),
     ...(metadata['uid'] !== undefined && metadata['resourceVersion'] !== undefined && { isPrinted: true }),
     ...(isLocal(metadata['annotations']) && { isLocal: true }),
   };
+}
+
+/** Whether the claims of a StatefulSet with this `spec` are deleted with it. */
+export function deletesClaims(spec: unknown): boolean {
+  const policy = isJsonObject(spec) ? spec['persistentVolumeClaimRetentionPolicy'] : undefined;
+  return isJsonObject(policy) && textOf(policy['whenDeleted']) === 'Delete';
 }
 
 /** Group and kind, as the cluster stores the object. */

@@ -59,6 +59,8 @@ export interface Manifest extends TextSource {
   readonly deploys?: JsonObject;
   /** Of a HelmRelease: its chart, and where that goes. */
   readonly installs?: JsonObject;
+  /** A StatefulSet whose file says that its claims go with it. */
+  readonly ownsClaims?: true;
   /** Input of kustomize that it does not put out: `config.kubernetes.io/local-config`. */
   readonly isLocal?: true;
   /** Its labels and annotations as JSON, for the selectors of kustomize (head.ts). */

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { isJsonObject, type JsonObject } from '../model/json.ts';
+import { isJsonObject } from '../model/json.ts';
 import { isBuiltInNamespace } from '../model/kube-kinds.ts';
 import {
   applicationTargetOf,
@@ -11,7 +11,7 @@ import {
 import { makesCascading } from './application-sets.ts';
 import { isPutAway } from './apart.ts';
 import { fluxCascades } from './deployments.ts';
-import { hasPlainName, isArgoObject } from './identity.ts';
+import { deletesClaims, hasPlainName, isArgoObject } from './identity.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { fluxMarksOf, isManaged } from './managed.ts';
 import { isTrue, textOf } from './spelled.ts';
@@ -176,13 +176,9 @@ export function takenWith(manifest: Manifest, value: unknown): string | undefine
   // Flux uninstalls the release, unless it is suspended (helm-controller, reconcileDelete)
   if (manifest.installs)
     return isJsonObject(spec) && isTrue(spec['suspend']) ? undefined : 'everything that its chart made';
-  if (manifest.kind === 'StatefulSet' && isJsonObject(spec) && deletesClaims(spec))
+  if (manifest.kind === 'StatefulSet' && deletesClaims(spec))
     return 'its claims, with their volumes: whenDeleted is Delete';
   return takenFrom(manifest);
-}
-
-function deletesClaims({ persistentVolumeClaimRetentionPolicy: policy }: JsonObject): boolean {
-  return isJsonObject(policy) && textOf(policy['whenDeleted']) === 'Delete';
 }
 
 /** Stands for all that a chart makes, where it is not rendered (releases.ts). */

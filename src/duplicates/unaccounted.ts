@@ -48,8 +48,8 @@ export function unaccountedFor(
 
 /** A deployer counts only where drctl does not know who deploys it: else what it deploys counts. */
 function holdsData(one: Manifest): boolean {
-  const cascades = one.deploys !== undefined && !isManaged(one.owner) && takenWith(one, one.deploys) !== undefined;
-  return cascades || takenFrom(one) !== undefined || one.installs !== undefined;
+  const cascades = one.ownsClaims ?? (one.deploys !== undefined && takenWith(one, one.deploys) !== undefined);
+  return (cascades && !isManaged(one.owner)) || takenFrom(one) !== undefined || one.installs !== undefined;
 }
 
 function mayBeDeleted(one: Manifest): boolean {

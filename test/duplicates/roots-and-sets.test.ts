@@ -208,13 +208,15 @@ describe('sets that a kustomization builds, and whose owner is not in the reposi
   });
 });
 
-describe('a deployer that leaves the list of a root which is not in Git', () => {
+describe('an owner that leaves the list of a root which is not in Git', () => {
   const finalizer = '  finalizers: [resources-finalizer.argocd.argoproj.io]\n';
   const chart = '{repoURL: "https://charts.example", chart: db, targetRevision: 1.0.0}';
   const target = `destination: {server: "https://kubernetes.default.svc", namespace: db}`;
   const head = (kind: string, more = ''): string =>
     `apiVersion: argoproj.io/v1alpha1\nkind: ${kind}\nmetadata:\n  name: db\n  namespace: argocd\n${more}`;
   const byClusters = `generators: [{clusters: {}}], template: {metadata: {name: "{{name}}-db"}, spec: {source: ${chart}, ${target}}}`;
+  const statefulSet = (whenDeleted: string): string =>
+    `${manifest('apps/v1', 'StatefulSet', 'db', 'db')}spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: ${whenDeleted}}}\n`;
   const names = ['db', 'web', 'mail', 'wiki'];
   const list = (all: readonly string[]): string => `resources: [${all.map((one) => `../base/${one}`).join(', ')}]\n`;
 
@@ -223,6 +225,8 @@ describe('a deployer that leaves the list of a root which is not in Git', () => 
     ['several charts', `${head('Application', finalizer)}spec: {sources: [${chart}], ${target}}\n`, true],
     ['a chart, by a set', `${head('ApplicationSet')}spec: {${byClusters}}\n`, true],
     ['a chart, without the finalizer', `${head('Application')}spec: {source: ${chart}, ${target}}\n`, false],
+    ['a template of claims', statefulSet('Delete'), true],
+    ['a template of claims that it keeps', statefulSet('Retain'), false],
   ])('is named if it takes along what it made of %s', async (_, db, isNamed) => {
     const files = names.flatMap((name): [string, string][] => [
       [`base/${name}/app.yaml`, name === 'db' ? db : application(name, `work/${name}`)],
