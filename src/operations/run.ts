@@ -6,7 +6,7 @@ import { afterEarlierRun } from './second-run.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { driveRequestOf, openSession, type Overrides, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
-import { withWayToProtect } from './without-cloud.ts';
+import { withWayToProtect } from './way-to-protect.ts';
 
 export interface RunCommand extends SessionRequest {
   readonly text: string;

@@ -91,7 +91,7 @@ export function openWorld(options: WorldOptions): Promise<World> {
         ? readThrough(request, (endpoint) => kube(endpoint).api)
         : readHttp(request, transport, dispatcher, userAgent),
     files: async (path) => (await readFiles(path, options.pinned)).map((file) => sealedFile(file, vault)),
-    identity: () => identityOf(cluster, argocd, aws),
+    identity: () => identityOf(cluster, argocd, aws, target.argocd?.context),
     caller: () => callerOf(cluster, aws),
   };
   return Promise.resolve({
@@ -125,12 +125,19 @@ function pick({ retry, timeoutMs }: WorldOptions) {
   return { ...(retry && { retry }), ...(timeoutMs !== undefined && { timeoutMs }) };
 }
 
-async function identityOf(cluster: Kube, argocd: Kube | undefined, aws: Cloud | undefined): Promise<Identity> {
+async function identityOf(
+  cluster: Kube,
+  argocd: Kube | undefined,
+  aws: Cloud | undefined,
+  hub = '',
+): Promise<Identity> {
   const cloud = aws && (await aws.identity());
-  const [own, argo] = await Promise.all([
-    clusterIdentity(cluster.api, cloud?.account),
-    argocd && clusterIdentity(argocd.api, cloud?.account),
-  ]);
+  const own = await clusterIdentity(cluster.api, cloud?.account);
+  const ofHub = (error: unknown): never => {
+    if (!(error instanceof CannotSee)) throw error;
+    throw new CannotSee(`the cluster of Argo CD (context ${hub})`, error.failure, 'argocd');
+  };
+  const argo = argocd && (await clusterIdentity(argocd.api, cloud?.account).catch(ofHub));
   return {
     cluster: own,
     ...(argo && { argocd: argo }),

@@ -22,10 +22,10 @@ export interface Failure {
 export class CannotSee extends DrctlError {
   readonly trouble: Trouble;
   readonly failure: Failure;
-  /** Set where it was the cloud that did not answer. */
-  readonly endpoint: 'aws' | undefined;
+  /** Set where it was the cloud that did not answer, or another cluster that runs Argo CD. */
+  readonly endpoint: 'aws' | 'argocd' | undefined;
 
-  constructor(what: string, failure: Failure, endpoint?: 'aws') {
+  constructor(what: string, failure: Failure, endpoint?: 'aws' | 'argocd') {
     super(CANNOT_SEE, 'target', `cannot see ${what}: ${failure.reason}`, {
       nextSteps: NEXT_STEPS[failure.trouble],
       cause: failure.cause,

@@ -94,7 +94,7 @@ test('a restore brings deployers back as they were, unless it is of volumes alon
     applying(make('velero.io/v1 Restore velero/again', { spec: { includedNamespaces: ['argocd'], includedResources } }), true); // prettier-ignore
   expect(after(deployed(), restore(['applications.argoproj.io']))).toEqual(UNKNOWN);
   expect(after(deployed(), restore(['persistentvolumeclaims', 'persistentvolumes']))).toEqual([]);
-  expect(after(deployed(), restore(['configmaps']))).toEqual([]);
+  expect(after(deployed(), restore(['configmaps']))).toEqual(UNKNOWN);
 });
 
 test('a sync writes back how many members a set has, and whether a backup location may be written to', () => {

@@ -237,3 +237,35 @@ test('what is done stays done: the steps before the trouble are not begun again 
   expect(place.writes().filter((line) => line.verb === 'CreateSnapshot')).toEqual([]);
   assertEachClaimOnce();
 });
+
+test('a hub that does not answer is named, and the printed commands keep the volumes without it', async () => {
+  const [own, hub] = [join(place.state, 'sandbox', 'kubeconfig'), join(place.program.home, 'hub')];
+  const text = readFileSync(own, 'utf8');
+  writeFileSync(hub, text);
+  const config = ['--config', join(place.program.home, 'hub.yaml')];
+  const access = ['--kubeconfig', own, '--context', 'sandbox', '--argocd-kubeconfig', hub, '--argocd-context', 'sandbox']; // prettier-ignore
+  assertCode(await place.run(['target', 'add', 'spoke', '--class', 'staging', ...access, ...config]), 0);
+  writeFileSync(hub, text.replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:1'));
+  const { stderr } = await place.run([
+    'run',
+    'keep-volumes',
+    '--target',
+    'spoke',
+    '--param',
+    'namespace=shop',
+    ...config,
+  ]);
+  expect(stderr).toContain('cannot see the cluster of Argo CD');
+  const [add = [], run = []] = stderr
+    .split('\n')
+    .filter((line) => line.startsWith('drctl '))
+    .map((line) => (line.match(/'[^']*'|\S+/g) ?? []).slice(1).map((word) => word.replaceAll("'", '')))
+    // every command of this test gets these two anyway
+    .map((words) =>
+      words.filter((_, at) => ![words[at], words[at - 1]].some((one) => /^--(?:state|config)$/.test(one ?? ''))),
+    );
+  assertCode(await place.run([...add, ...config]), 0);
+  const planned = await place.run(['plan', ...run.slice(1, run.indexOf('--skip')), '--json', ...config]);
+  const steps = planShape.parse(planned.json()).phases.flatMap((phase) => phase.steps);
+  expect(steps.find(({ id }) => id === 'retain')?.effect).toMatch(/changes|satisfied/);
+});

@@ -1,6 +1,6 @@
 import { fieldOf, textsAt } from '../../inventory/fields.ts';
 import { isJsonObject } from '../../model/json.ts';
-import { resourceOf } from '../../model/kube-kinds.ts';
+import { knownKind } from '../../model/kube-kinds.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
 /** Which objects of its namespaces a backup takes in (velero docs: resource-filtering). */
@@ -38,7 +38,8 @@ const SHORT: Readonly<Record<string, string>> = {
 
 /** Whether objects of this kind can be in it. */
 export function holdsKind({ included, excluded }: BackupScope, kind: string): boolean {
-  const names = ['*', resourceOf(kind).split('.')[0] ?? '', kind.toLowerCase()];
+  const word = kind.toLowerCase();
+  const names = ['*', knownKind(kind)?.resource, ...[word, `${word}s`, `${word}es`, word.replace(/y$/, 'ies')]];
   const isIn = (list: readonly string[]): boolean =>
     list.map((one) => one.toLowerCase().split('.')[0] ?? '').some((one) => names.includes(one) || SHORT[one] === kind);
   return (included.length === 0 || isIn(included)) && !isIn(excluded);

@@ -13,7 +13,8 @@ import { isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resour
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
 import { allBelow, dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
-import { bringsDeployers, claimsBeside, prunedAfterRestore } from './restores.ts';
+import { prunedAfterRestore } from './pruned-restores.ts';
+import { bringsDeployers, claimsBeside } from './restores.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 

@@ -1,10 +1,12 @@
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
+import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { isFoundBy } from './operators.ts';
+import { isOfVolumes } from './restores.ts';
 import { isIdle } from './started.ts';
 import { claimsOutside, membersOf } from './stateful-set-claims.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
@@ -21,21 +23,32 @@ export const waitingDeletions: ConsequenceRule = {
   controller: 'the driver or operator that starts',
   foresees: 'a deletion that waits for its program goes on once that starts',
   concerns: ({ object, before, after }: Change) =>
-    WORKLOADS.has(object.kind) &&
-    (before === null ||
-      numberAt(after, 'spec', 'replicas') !== undefined ||
-      fieldOf(after, 'spec', 'template') !== undefined ||
-      object.kind === 'DaemonSet'),
+    isRestore(object) ||
+    (WORKLOADS.has(object.kind) &&
+      (before === null ||
+        numberAt(after, 'spec', 'replicas') !== undefined ||
+        fieldOf(after, 'spec', 'template') !== undefined ||
+        object.kind === 'DaemonSet')),
   react(event, view): Reaction[] {
-    if (!event.is || !startsPods(event) || (usesClaims(event.is) && !isProvisioner(event.is))) return [];
+    if (!event.is || !mayStartProgram(event, event.is)) return [];
     const waiting = view.all().flatMap((one) => waitingIn(one, view));
     const [first, ...more] = waiting;
     if (!first) return [];
     const others = more.length > 0 ? ` (and ${more.length} more)` : '';
-    const through = `${first.why}${others}; if ${nameOf(event.is)} is what carries that out, the data goes`;
+    const through = `${first.why}${others}; if ${nameOf(event.is)} ${isRestore(event.is.object) ? 'brings back' : 'is'} what carries that out, the data goes`;
     return [{ thing: first.thing, through, data: 'unknown', may: true }];
   },
 };
+
+function isRestore({ apiVersion = '', kind }: { readonly apiVersion?: string; readonly kind: string }): boolean {
+  return kind === 'Restore' && groupOf(apiVersion) === 'velero.io';
+}
+
+/** Which workloads a backup has is not known here. */
+function mayStartProgram(event: ObjectEvent, is: Thing): boolean {
+  if (isRestore(is.object)) return !event.was && !isOfVolumes(is);
+  return startsPods(event) && (!usesClaims(is) || isProvisioner(is));
+}
 
 function startsPods({ was, is }: ObjectEvent): boolean {
   if (!is || !WORKLOADS.has(is.object.kind)) return false;

@@ -18,7 +18,11 @@ export function applicationController(context: ArgoContext): Controller {
   const live = new LiveObjects(
     context,
     () => context.installation.tracking(),
-    (application) => queue.add(`${ARGOCD_NAMESPACE}/${application}`, SOON_MS),
+    (application) =>
+      queue.add(
+        application.includes('_') ? application.replace('_', '/') : `${ARGOCD_NAMESPACE}/${application}`,
+        SOON_MS,
+      ),
   );
   const parts: PassParts = {
     applications,

@@ -1,5 +1,5 @@
 import type { Informer } from '../controllers/informer.ts';
-import { draftOf, isTerminating, nameOf, timestamp } from '../controllers/objects.ts';
+import { draftOf, isTerminating, timestamp } from '../controllers/objects.ts';
 import type { KubeObject } from '../types.ts';
 import { decideAutoSync } from './auto-sync.ts';
 import { compare } from './compare.ts';
@@ -19,7 +19,7 @@ import { afterAttempt, beginOperation, blockedByWindow, isCompleted } from './op
 import { type Found, healthOf, isNews, statusOf } from './status.ts';
 import { performSync, type SyncParts } from './sync.ts';
 import { type Targets, targetsOf } from './targets.ts';
-import { applicationOf, identityKey, identityOf } from './tracking.ts';
+import { applicationOf, identityKey, identityOf, trackedAs } from './tracking.ts';
 import { maySync } from './windows.ts';
 
 export interface PassParts {
@@ -51,7 +51,7 @@ async function passDeletion(
   { live, sync }: PassParts,
 ): Promise<number | undefined> {
   if (!(application.metadata.finalizers ?? []).some(isCascading)) return undefined;
-  const over = await cascade(application, live.of(nameOf(application)), sync());
+  const over = await cascade(application, live.of(trackedAs(application)), sync());
   return over ? undefined : context.periods.deletion;
 }
 
@@ -101,7 +101,7 @@ async function attempt(
   const shared = sharedOf(application, targets, live, context);
   if (shared !== undefined && wanted.syncOptions?.includes('FailOnSharedResource=true'))
     return afterAttempt(state, { revision, source, resources: [], error: `Shared resource found: ${shared}` }, now());
-  const resources = await performSync(application, wanted, targets.objects, live.of(nameOf(application)), sync());
+  const resources = await performSync(application, wanted, targets.objects, live.of(trackedAs(application)), sync());
   return afterAttempt(state, { revision, source, resources }, now());
 }
 
@@ -172,7 +172,7 @@ function look(application: Application, context: ArgoContext, { live }: PassPart
     return failure('', `unable to resolve '${targetRevisionOf(application) ?? ''}' to a commit`);
   const targets = targetsOf(application, files, context.served(), context.installation.tracking());
   if (targets.error !== undefined) return failure(revision, targets.error);
-  const all = live.of(nameOf(application));
+  const all = live.of(trackedAs(application));
   for (const [key, target] of targets.objects) {
     const there = live.find(target);
     if (there !== undefined) all.set(key, there);
@@ -207,8 +207,8 @@ function sharedOf(
     const there: KubeObject | undefined = live.find(target);
     const owner =
       there && applicationOf({ ...there, apiVersion: target.apiVersion, kind: target.kind }, installation.tracking());
-    if (owner !== undefined && owner !== nameOf(application))
-      names.push(`${identityKey(identityOf(target))} is part of applications ${nameOf(application)} and ${owner}`);
+    if (owner !== undefined && owner !== trackedAs(application))
+      names.push(`${identityKey(identityOf(target))} is part of applications ${trackedAs(application)} and ${owner}`);
   }
   return names.length > 0 ? names.join('; ') : undefined;
 }

@@ -2,7 +2,7 @@ import type { KubeObject } from '../types.ts';
 import type { ServedResource } from '../controllers/resources.ts';
 import type { Application } from './kinds.ts';
 import { type Files, manifestsIn } from './repository.ts';
-import { identityKey, identityOf, groupOf, type TrackingMethod, withTracking } from './tracking.ts';
+import { identityKey, identityOf, groupOf, trackedAs, type TrackingMethod, withTracking } from './tracking.ts';
 
 export interface Targets {
   /** What the source wants, each once, as it will be applied. */
@@ -35,7 +35,7 @@ export function targetsOf(
     const key = identityKey(identityOf(object));
     if (objects.has(key)) repeated.add(key);
     objects.delete(key);
-    objects.set(key, withTracking(object, application.metadata.name ?? '', method));
+    objects.set(key, withTracking(object, trackedAs(application), method));
   }
   return { objects, repeated: [...repeated] };
 }

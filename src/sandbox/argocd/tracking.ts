@@ -1,10 +1,16 @@
 import type { KubeObject } from '../types.ts';
+import { ARGOCD_NAMESPACE } from './kinds.ts';
 
 /** How an Application recognises what is its own: by label until 2.14, by annotation from 3.0 on. */
 export type TrackingMethod = 'label' | 'annotation';
 
 export const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 export const TRACKING_ANNOTATION = 'argocd.argoproj.io/tracking-id';
+
+/** The name by which an Application marks its objects: `NAMESPACE_NAME` outside of the namespace of Argo CD (fact 73). */
+export function trackedAs({ metadata: { name = '', namespace } }: KubeObject): string {
+  return namespace === ARGOCD_NAMESPACE ? name : `${namespace ?? ''}_${name}`;
+}
 
 export interface Identity {
   group: string;

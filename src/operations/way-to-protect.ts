@@ -1,0 +1,50 @@
+import { DrctlError, isDrctlError } from '../model/errors.ts';
+import { commandLine } from '../model/quote.ts';
+import type { Target } from '../model/target.ts';
+import { CANNOT_SEE } from '../ports/read-world.ts';
+
+/** What a target may have beside its cluster, and what `protect-data` still does without it. */
+const WITHOUT = {
+  aws: { suffix: 'aws', does: 'keep the volumes and stop the deployers without AWS' },
+  argocd: { suffix: 'hub', does: 'protect the data without the cluster of Argo CD, which is not stopped then' },
+} as const;
+
+/**
+ * No run begins while the pinned AWS account or the cluster of Argo CD cannot be read (promise 6). Volumes can be kept without them, so
+ * the error gets the commands for that. Any other error is returned as it is.
+ */
+export function withWayToProtect(error: unknown, target: Target, namespace: unknown): unknown {
+  if (!isDrctlError(error, CANNOT_SEE) || !('endpoint' in error)) return error;
+  const failed = error.endpoint;
+  if (failed !== 'aws' && failed !== 'argocd') return error;
+  const { [failed]: _, ...rest } = target;
+  const left: Target = { ...rest, name: `${target.name}-without-${WITHOUT[failed].suffix}` };
+  const run = [
+    ...['drctl', 'run', 'protect-data', '--target', left.name],
+    ...['--param', `namespace=${typeof namespace === 'string' ? namespace : 'NAMESPACE'}`],
+    ...(failed === 'argocd' ? ['--param', 'argocd=false'] : []),
+    ...(left.aws ? [] : ['--skip', 'hold', '--because', 'AWS cannot be reached']),
+  ];
+  const nextSteps = [
+    ...error.nextSteps,
+    `if that takes long, ${WITHOUT[failed].does}: ${addLine(left)}`,
+    `if it prints the same cluster, ${target.pinned?.cluster.kubeSystemUid ?? 'the one that you mean'}: ${commandLine(run)}`,
+  ];
+  return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
+}
+
+function addLine({ name, class: kind, cluster, argocd, aws, namespaces = [] }: Target): string {
+  const flags = [
+    ['--class', kind],
+    ['--kubeconfig', cluster.kubeconfig],
+    ['--context', cluster.context],
+    ['--argocd-kubeconfig', argocd?.kubeconfig],
+    ['--argocd-context', argocd?.context],
+    ['--region', aws?.region],
+    ['--profile', aws?.profile],
+    ['--aws-endpoint', aws?.endpoint],
+    ...namespaces.map((one) => ['--namespace', one]),
+  ];
+  const given = flags.flatMap(([flag = '', value]) => (value === undefined ? [] : [flag, value]));
+  return commandLine(['drctl', 'target', 'add', name, ...given]);
+}
