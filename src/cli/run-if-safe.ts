@@ -38,6 +38,7 @@ export async function ifSafeCommand(words: readonly string[]): Promise<number> {
   }
   if (verdict.data === 'unknown') throw refusal('CannotTell', linesOf(verdict, 'unknown'), [ANYWAY]);
   for (const line of consequenceLines(verdict.changes)) process.stderr.write(printable(`This ${line}.\n`));
+  for (const line of verdict.undoers) process.stderr.write(printable(`${line}\n`));
   return EXIT_CODES[(await runKubectl(words.slice(1))) ? 'done' : 'failed'].code;
 }
 

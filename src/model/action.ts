@@ -82,6 +82,8 @@ export type Planned =
        * `name`: nothing has that name, unless an earlier step makes it.
        */
       readonly lasting?: true | 'files' | 'name';
+      /** Where earlier steps seldom end the cause: the warning of a plan that shows this step as not known yet. */
+      readonly mind?: string;
       readonly evidence?: readonly Evidence[];
       /** All that stand in the way, where they can be told apart: absent, nobody can override anything. */
       readonly guards?: readonly Guard[];

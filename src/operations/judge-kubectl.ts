@@ -1,6 +1,6 @@
 import { retainLine } from '../model/retain-line.ts';
 import { deletionOf, scaleObject } from '../changes/index.ts';
-import { writtenBackOf } from '../inventory/deployed.ts';
+import { deployerOf, writtenBackOf } from '../inventory/deployed.ts';
 import { numberAt } from '../inventory/fields.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { pvFactsOf } from '../inventory/persistent-volume.ts';
@@ -21,6 +21,8 @@ export interface KubectlVerdict {
   readonly doubts: readonly string[];
   /** What would hold the deletion up. */
   readonly uses: readonly Use[];
+  /** Who can undo it, and how to stop that: whole sentences. */
+  readonly undoers: readonly string[];
   /** The command that keeps the disks that would go. Absent where none would. */
   readonly keep?: string;
 }
@@ -53,6 +55,7 @@ export async function judgeKubectl(
       data: worst ?? (doubts.length > 0 ? 'unknown' : 'safe'),
       changes,
       doubts: [...new Set(doubts)],
+      undoers: [...new Set(objects.flatMap(undoerOf))],
       uses: does.verb === 'delete' ? await usesOf(objects, kube) : [],
       ...(lost.length > 0 && { keep: retainLine(...new Set(lost.map(({ metadata }) => metadata.name))) }),
     };
@@ -104,6 +107,15 @@ function unknownKinds(objects: readonly KubeObject[]): string[] {
   return objects
     .filter((one) => !KNOWN_KINDS.has(`${groupOf(one.apiVersion)}/${one.kind}`) && !operatorOf(one))
     .map(({ kind }) => `drctl does not know all that depends on an object of kind ${kind}`);
+}
+
+/** Argo CD and Flux write back by themselves. Helm and kubectl wait for a person. */
+function undoerOf(object: KubeObject): string[] {
+  const [by, { namespace }] = [deployerOf(object), object.metadata];
+  if (by === undefined || namespace === undefined || !/^(?:Application|Kustomization|HelmRelease) /.test(by)) return [];
+  return [
+    `${by} has deployed this, and can undo it unless it is stopped. To stop it, run protect-data for namespace ${namespace} (with --alongside, if a run is paused).`,
+  ];
 }
 
 /** A volume without a claim loses its disk as soon as its policy is Delete again. */

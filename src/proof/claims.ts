@@ -223,7 +223,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   if (at.since === undefined) return withoutTime(claim, id, disk.createTime, at);
   const own = at.waiting.get(claim.name);
-  const instead = own ? `, and its own ${own.name} waits for it` : '';
+  const instead = own ? `, and its own ${own.name} waits for it. To take that one: --choose ${name}=${own.name}` : '';
   const from =
     disk.snapshotId === undefined
       ? 'as a new, empty disk'

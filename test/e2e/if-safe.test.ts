@@ -129,6 +129,15 @@ describe.skipIf(missing !== undefined)('a kubectl command that drctl prints', { 
     await expect.poll(async () => (await printed(`kubectl delete pv ${volume}`)).code, { timeout: 30_000 }).toBe(0);
   });
 
+  test('names a deployer that can undo it', async () => {
+    await laySet('chat');
+    const label = 'kustomize.toolkit.fluxcd.io/name=apps kustomize.toolkit.fluxcd.io/namespace=flux-system';
+    assertCode(await printed(`kubectl -n chat label sts db ${label}`), 0);
+    const done = await printed('kubectl -n chat delete sts db --cascade=orphan');
+    assertCode(done, 0);
+    expect(done.stderr).toContain('Kustomization flux-system/apps has deployed this');
+  });
+
   test('fails where kubectl does', async () => {
     assertCode(await printed('kubectl -n wiki delete pvc misspelt'), 1);
     assertCode(await printed('kubectl -n wiki scale sts db --replicas=3', undefined, 'sandbox-viewer'), 1);

@@ -108,7 +108,7 @@ describe('the last look', () => {
     [
       'an empty disk, while the old one waits',
       { objects: [claim, volume, old], volumes: [disk('vol-0', { createTime: AFTER }), disk('vol-old')] },
-      `bad: Claim shop/data-db-0 is on volume vol-0, which was made as a new, empty disk at ${AFTER}, after the disaster began, and its own pv-old waits for it`,
+      `bad: Claim shop/data-db-0 is on volume vol-0, which was made as a new, empty disk at ${AFTER}, after the disaster began, and its own pv-old waits for it. To take that one: --choose shop/data-db-0=pv-old`,
     ],
     [
       'a volume whose claim was not made again',

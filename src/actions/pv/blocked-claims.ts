@@ -30,6 +30,9 @@ function hardestFirst(one: Problem, other: Problem): number {
   return Number(OVERRIDABLE.has(one.code)) - Number(OVERRIDABLE.has(other.code));
 }
 
+/** No step that brings disks, volumes or classes back ends these. */
+const STUBBORN: ReadonlySet<ProblemCode> = new Set(['in-use', 'refused', 'two-volumes', 'owner', 'shared-handle']);
+
 const TIMED: ReadonlySet<ProblemCode> = new Set(['two-volumes', 'new-claim']);
 
 /** How many next lines are shown: one claim's are most often those of the others. */
@@ -55,6 +58,7 @@ export function blocked(found: readonly Match[], volumes: readonly PvFacts[], si
   );
   const first = problems[0]?.[2] ?? '';
   const more = new Set(problems.map(([, , text]) => text)).size - 1;
+  const stubborn = contested.flatMap((match) => match.problems).find(({ code }) => STUBBORN.has(code));
   // which volume is new, that time tells for all claims at once
   const isTimeless =
     situation.impactAt === undefined && contested.some(({ problems: [one] }) => one && TIMED.has(one.code));
@@ -63,6 +67,7 @@ export function blocked(found: readonly Match[], volumes: readonly PvFacts[], si
     guards,
     // only another choice ends this, so the plan says it before anything is stopped
     ...(problems.some(([, code]) => code === 'two-claims') && { lasting: true }),
+    ...(stubborn && { mind: `The claims may not come back without your help: ${stubborn.text}` }),
     next: [
       ...renamedSetLines(contested),
       ...nextLines(

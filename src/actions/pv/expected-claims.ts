@@ -17,6 +17,8 @@ export interface ClaimSources {
   readonly choose?: Readonly<Record<string, string>>;
   /** Names of claims for which volumes wait. */
   readonly awaited?: readonly string[];
+  /** Claims of members that a StatefulSet has beyond those of its manifest. */
+  readonly further?: readonly ExpectedClaim[];
   readonly impactAt?: string;
 }
 
@@ -27,6 +29,7 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
   const claims = new Map<string, ExpectedClaim>(named.map((name) => [name, { namespace, name }]));
   for (const claim of manifests.flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
     claims.set(claim.name, claim);
+  for (const claim of sources.further ?? []) if (!claims.has(claim.name)) claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
   const dumped = volumesByClaim(manifests, namespace, sources.impactAt);
   const paired = new Set(volumesByClaim(manifests, namespace).values());

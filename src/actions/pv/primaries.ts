@@ -46,9 +46,12 @@ export function adoptedOf(known: Known): Adopted[] {
     );
     return [...new Set([...said, ...labelled])].flatMap((name): Adopted[] => {
       const claims = all.filter((claim) => isOf(name, claim.name, operator));
-      const members = [...new Set(claims.map((claim) => adoption.memberOf(claim.name)))].toSorted();
+      // the log of a member whose data is gone cannot be the primary
+      const members = claims
+        .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
+        .toSorted();
       const found = { name, operator, adoption, claims: claims.map((claim) => claim.name), members, by: 'nobody' };
-      return members.length === 0 ? [] : [members.length === 1 ? found : { ...found, ...primaryOf(found, known) }];
+      return claims.length === 0 ? [] : [members.length <= 1 ? found : { ...found, ...primaryOf(found, known) }];
     });
   });
 }

@@ -8,6 +8,7 @@ import { readManifests } from '../../inventory/manifests.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { expectedClaimsOf } from './expected-claims.ts';
+import { furtherMembers } from './further-members.ts';
 
 const count = z.int().min(1).max(10_000);
 
@@ -62,10 +63,12 @@ export async function wantedClaims(
   );
   const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
-  const claims = expectedClaimsOf({ ...sourcesOf(given, situation), claims: named, awaited }, objects);
+  const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint));
+  const sources = { ...sourcesOf(given, situation), awaited, further };
+  const claims = expectedClaimsOf({ ...sources, claims: named }, objects);
   const beside = await chosenBeside(claims, databases, given, world, situation);
   if (beside.length === 0) return { claims, objects, databases };
-  const all = expectedClaimsOf({ ...sourcesOf(given, situation), claims: [...named, ...beside], awaited }, objects);
+  const all = expectedClaimsOf({ ...sources, claims: [...named, ...beside] }, objects);
   const known = new Set(claims.map(({ name }) => name));
   return { claims: [...claims, ...all.filter(({ name }) => !known.has(name))], objects, databases };
 }

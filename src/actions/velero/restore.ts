@@ -1,16 +1,10 @@
 import { z } from 'zod';
 import { textAt } from '../../inventory/fields.ts';
-import { OWN_RESTORE } from '../../inventory/file-restores.ts';
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
-import { digestOf, shortDigest } from '../../model/digest.ts';
 import { formatDuration } from '../../model/duration.ts';
-import type { Item } from '../../model/change.ts';
-import type { Json } from '../../model/json.ts';
-import { resourceOf } from '../../model/kube-kinds.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
-import { createObject } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { namespaceStateOf, type NamespaceState } from '../kube/apply-observe.ts';
@@ -18,11 +12,12 @@ import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
+import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
 import { outcomeOf } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
 import { alreadyThere, hasNoData } from './already-there.ts';
-import { refusalBeside, type Survivor, survivorsOf } from './survivors.ts';
+import { hollowAmong, refusalBeside, type Survivor, survivorsOf, withoutDisks } from './survivors.ts';
 import {
   backupsIn,
   type BackupFacts,
@@ -89,6 +84,8 @@ interface Seen {
   readonly locations: readonly LocationFacts[];
   readonly schedules: readonly ScheduleHome[];
   readonly restore?: KubeObject;
+  /** The step has restored other objects before. */
+  readonly isCorrected: boolean;
   readonly missing: readonly string[];
   /** Those that are there, and that no restore has made. */
   readonly others: readonly string[];
@@ -96,6 +93,8 @@ interface Seen {
   readonly claims: readonly RestoredClaim[];
   /** Volumes of the namespace that survive, with their data. */
   readonly survivors: readonly Survivor[];
+  /** PersistentVolumes of the namespace that stay, though their disks are gone. */
+  readonly hollow: readonly PvFacts[];
   readonly better: Better;
   readonly exposed: Exposed;
   readonly now: number;
@@ -149,12 +148,12 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
   const kube = world.kube(situation.endpoint);
   const namespace = given.veleroNamespace;
-  const [place, backups, locations, schedules, restore, volumes, expected] = await Promise.all([
+  const [place, backups, locations, schedules, restores, volumes, expected] = await Promise.all([
     kube.get({ apiVersion: 'v1', kind: 'Namespace', name: given.namespace }),
     backupsIn(kube, namespace),
     locationsIn(kube, namespace),
     schedulesIn(kube, namespace),
-    kube.get({ apiVersion: VELERO_API, kind: 'Restore', namespace, name: restoreNameOf(given, situation) }),
+    kube.list(VELERO_API, 'Restore', { namespace }),
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     Promise.all(
       given.expect.map(async (one) => {
@@ -163,6 +162,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
       }),
     ),
   ]);
+  const restore = restores.find(({ metadata }) => metadata.name === restoreNameOf(given, situation));
   const brings = given.volumes === 'restore-data';
   const copied = brings && {
     disks: await copiedDisks(given.namespace, backups, world),
@@ -170,6 +170,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   };
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
   const ofNamespace = withOwners(volumes, strays).filter(({ claim }) => claim?.namespace === given.namespace);
+  const survivors = brings ? await survivorsOf(ofNamespace, world, situation) : [];
   return {
     place: namespaceStateOf(place),
     backups,
@@ -180,13 +181,15 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
       locations,
     ),
     ...(restore && { restore }),
+    isCorrected: wasCorrected(restores, given, situation),
     missing: given.expect.flatMap(({ kind, name }, index) => (expected[index] ? [] : [`${kind} ${name}`])),
     others: expected.flatMap((one) =>
       one && one.kind !== 'PersistentVolumeClaim' && one.metadata.labels?.['velero.io/restore-name'] === undefined
         ? `${one.kind} ${one.metadata.name}`
         : [],
     ),
-    survivors: brings ? await survivorsOf(ofNamespace, world, situation) : [],
+    survivors,
+    hollow: brings ? await hollowAmong(ofNamespace, survivors, world) : [],
     better: brings
       ? await betterData(given.namespace, { pvs: volumes, strays, backups }, world, situation)
       : NOTHING_BETTER,
@@ -200,11 +203,6 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
 
 function expectedClaims({ expect }: Input): string[] {
   return expect.flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? [name] : []));
-}
-
-/** One name for one step, namespace and disaster: asked for twice, it is made once. */
-function restoreNameOf({ namespace }: Input, { address, impactAt = '' }: Situation): string {
-  return `${OWN_RESTORE}${shortDigest(digestOf([address, namespace, impactAt]))}`;
 }
 
 function plan(written: Input, seen: Seen, situation: Situation): Planned {
@@ -268,7 +266,8 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     const because = `waits for the old namespace ${given.namespace} to be gone${heldBy === '' ? '' : `: ${heldBy}`}`;
     return { effect: 'changes', items: [{ key: `Namespace ${given.namespace}`, changes: [], ready: 0, because }] };
   }
-  if (seen.missing.length === 0) return afterSetAside(given, seen, situation) ?? alreadyThere(given, seen.claims);
+  const isDone = seen.missing.length === 0 && !(seen.isCorrected && !seen.claims.some(hasNoData));
+  if (isDone) return afterSetAside(given, seen, situation) ?? alreadyThere(given, seen.claims);
   const { impactAt } = situation;
   if (impactAt === undefined)
     return {
@@ -293,7 +292,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const mind = `Velero has read this backup from its storage. If other clusters write there too, check that it is of this cluster: velero backup describe ${name}`;
   return {
     effect: 'changes',
-    items: [newItem(given, chosen.backup, because, situation)],
+    items: [restoreItem(given, name, because, situation)],
     because,
     ...mindOf(chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
     ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',
@@ -330,7 +329,10 @@ function refusalOf(
   const survivors = seen.survivors.filter(
     ({ phase, claim }) => given.selector === undefined || (phase !== 'Bound' && isSelected(claim?.name)),
   );
-  const inTheWay = refusalBeside(survivors, { backup, evidence }, situation);
+  const hollow = seen.hollow.filter(({ claim }) => isSelected(claim?.name));
+  const inTheWay =
+    refusalBeside(survivors, { backup, evidence }, situation) ??
+    withoutDisks(hollow, seen.copied?.disks.get(backup?.name ?? ''), evidence);
   if (inTheWay) return inTheWay;
   const doubts = doubtsBeside(backup, seen.better, isSelected);
   const harms = backup ? overwritesOf(given, backup, seen.exposed, claimsIn(backup, seen.copied ?? {})) : [];
@@ -352,25 +354,4 @@ function refusalOf(
       evidence: [evidence],
     };
   return undefined;
-}
-
-function newItem(given: Input, backup: BackupFacts, because: string, situation: Situation): Item {
-  const name = restoreNameOf(given, situation);
-  const excluded = given.volumes === 'never' ? ['PersistentVolume', 'PersistentVolumeClaim'].map(resourceOf) : [];
-  const spec: { [key: string]: Json } = {
-    backupName: backup.name,
-    includedNamespaces: [given.namespace],
-    excludedResources: [...new Set([...excluded, ...given.exclude])],
-    restorePVs: given.volumes === 'restore-data',
-    ...(given.include && { includedResources: given.include }),
-    ...(given.selector && { labelSelector: { matchLabels: given.selector } }),
-  };
-  const manifest: KubeObject = {
-    apiVersion: VELERO_API,
-    kind: 'Restore',
-    metadata: { name, namespace: given.veleroNamespace, annotations: { 'drctl/step': situation.address } },
-    spec,
-  };
-  const change = createObject({ endpoint: situation.endpoint, manifest, risk: 'opaque', because });
-  return { key: `Restore ${name}`, changes: [change], ready: 1, because };
 }

@@ -81,6 +81,41 @@ function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
   };
 }
 
+/** Of the volumes that are no survivors, those whose disk is gone and whose object nobody will remove. */
+export async function hollowAmong(
+  volumes: readonly PvFacts[],
+  survivors: readonly PvFacts[],
+  world: ReadWorld,
+): Promise<PvFacts[]> {
+  const surviving = new Set(survivors.map(({ name }) => name));
+  const staying = volumes.filter(
+    ({ name, phase, policy, terminating }) =>
+      !surviving.has(name) && phase !== 'Bound' && policy === 'Retain' && !terminating,
+  );
+  const known = await knownVolumes(staying, world);
+  return staying.filter(({ handle }) => known !== undefined && isGone(known.get(ec2VolumeIdOf(handle) ?? '')));
+}
+
+/**
+ * Velero makes no disk from a snapshot while the PersistentVolume of the old disk is there (velero: pkg/restore, `shouldRestore`).
+ * `copied`: the disks of which the backup has snapshots, by claim. Undefined where none of these is in the way.
+ */
+export function withoutDisks(
+  hollow: readonly PvFacts[],
+  copied: ReadonlyMap<string, string> | undefined,
+  evidence: Evidence,
+): Planned | undefined {
+  const ids = new Set(copied?.values());
+  const names = hollow.flatMap(({ name, handle }) => (ids.has(ec2VolumeIdOf(handle) ?? '') ? name : []));
+  if (names.length === 0) return undefined;
+  return {
+    effect: 'blocked',
+    because: `EC2 no longer has the disk of ${counted(names.length, 'PersistentVolume')}. Velero cannot restore a claim while its PersistentVolume is left`,
+    next: [`remove what is left, and resume: kubectl delete pv ${names.join(' ')}`],
+    evidence: [evidence],
+  };
+}
+
 /** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
 export function survived(
   survivors: readonly PvFacts[],

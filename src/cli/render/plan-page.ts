@@ -263,8 +263,11 @@ export function questionsIn({ steps }: { readonly steps: readonly PlannedStep[] 
 }
 
 function noteTexts({ lease }: Plan, steps: readonly PlannedStep[]): string[] {
-  const minds = steps.flatMap(({ effect, mind }) =>
-    effect === 'changes' && mind !== undefined ? [sentence(mind)] : [],
+  const minds = steps.flatMap(({ effect, mind, next }) =>
+    // only a step that is blocked for now has next lines
+    (effect === 'changes' || (effect === 'unknown' && next !== undefined)) && mind !== undefined
+      ? [sentence(mind)]
+      : [],
   );
   return [...new Set(minds), ...(lease?.is === 'unavailable' ? [`${leaseText(lease)}.`] : [])];
 }

@@ -44,7 +44,8 @@ export function cardOf(step: PlannedStep, { target, impactAt, recorder }: Surrou
       return { label, count, risk: RISKS.find((one) => one === risk) ?? 'safe' };
     }),
     ...(!byHand && changes.length > 0 && step.because !== '' && { found: step.because }),
-    ...(step.mind !== undefined && { mind: step.mind }),
+    // the question of a blocked step says its reason itself
+    ...(step.mind !== undefined && (step.effect !== 'blocked' || step.foreseen !== undefined) && { mind: step.mind }),
     ...(step.ifNo !== undefined && { instead: withRunNamed(step.ifNo, recorder.state.opened?.run ?? 'RUN') }),
     does: doesOf(changes),
     details: byHand ? helpOf(step, target) : [...new Set(step.items.slice(0, 12).map(detailOf))],

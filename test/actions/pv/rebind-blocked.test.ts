@@ -336,3 +336,14 @@ it('offers no volume whose disk is gone, but a disk without a PersistentVolume',
   expect(next).toContain('if vol-there (made 2026-01-01T00:00Z) is right: --choose shop/data-kafka-0=vol-there');
   expect(next).not.toContain('vol-gone');
 });
+
+it('a block that no earlier step is likely to end has a warning for the plan; a missing volume has none', async () => {
+  const given = { namespace: 'shop', claims: ['data-kafka-0'] };
+  const twins = [pvObject(), pvObject({ name: 'pv-1', handle: 'vol-1' })];
+  const planWith = (objects: typeof twins) => planIn(pvRebind, given, { objects, noCloud: true });
+  expect(await planWith(twins)).toMatchObject({
+    effect: 'blocked',
+    mind: expect.stringContaining('may not come back') as string,
+  });
+  expect(await planWith([])).not.toHaveProperty('mind');
+});

@@ -325,3 +325,14 @@ it('a namespace without claims needs no cloud', async () => {
   const planned = await planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, { files, noCloud: true });
   expect(planned.effect).toBe('satisfied');
 });
+
+it('a member of which only the log is left is not offered as the primary, and not taken', async () => {
+  const names = ['orders-1-wal', 'orders-2', 'orders-4'];
+  const first = await plan(CLUSTER, names);
+  const guards = first.effect === 'blocked' ? (first.guards ?? []) : [];
+  const overrides = guards.map(({ name, object, evidence }) => ({ guard: `${name}:${object}`, evidence }));
+  const situation = { overrides, choices: { 'shop/orders': 'orders-1' } };
+  const asked = blockedBecause(await plan(CLUSTER, names, { situation }));
+  expect(asked).toContain('--choose shop/orders=orders-2');
+  expect(asked).not.toContain('--choose shop/orders=orders-1');
+});

@@ -1,0 +1,35 @@
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { numberAt } from '../../inventory/fields.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
+import { setFactsOf } from '../../inventory/workloads.ts';
+import type { JsonObject } from '../../model/json.ts';
+import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
+import { notedReplicas } from '../members.ts';
+import { claimsIn } from './expected-claims.ts';
+
+/**
+ * A StatefulSet may run with more members than its manifest says, for example under an autoscaler. Returns those of its claims for which
+ * a volume waits.
+ */
+export async function furtherMembers(
+  manifests: readonly KubeObject[],
+  namespace: string,
+  kube: KubeReader,
+): Promise<ExpectedClaim[]> {
+  const said = manifests.filter((one) => one.kind === 'StatefulSet' && numberAt(one, 'spec', 'replicas') !== undefined);
+  if (said.length === 0) return [];
+  const sets = await unlessForbidden(kube.facts('apps/v1', 'StatefulSet', { namespace }, setFactsOf), []);
+  const members = new Map(sets.map((set) => [set.name, notedReplicas(set) ?? set.replicas]));
+  const claims = said.flatMap((one) => {
+    const replicas = members.get(one.metadata.name) ?? 0;
+    if (replicas <= (numberAt(one, 'spec', 'replicas') ?? 0)) return [];
+    return claimsIn({ ...one, spec: { ...(one['spec'] as JsonObject), replicas } }, namespace);
+  });
+  if (claims.length === 0) return [];
+  const volumes = await kube.facts('v1', 'PersistentVolume', {}, pvFactsOf);
+  const waiting = new Set(
+    volumes.flatMap(({ claim, phase }) => (phase !== 'Bound' && claim?.namespace === namespace ? claim.name : [])),
+  );
+  return claims.filter(({ name }) => waiting.has(name));
+}

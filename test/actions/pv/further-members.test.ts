@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { ec2VolumeFor, namespaceObject, nodeObject, pvObject, setObject } from '../../inventory/objects.ts';
+import { changesIn, planIn } from '../planning.ts';
+
+it.each([
+  ['runs with four', { replicas: 4 }, 3],
+  ['was stopped with three', { replicas: 0, noted: '3' }, 3],
+  ['runs with two', { replicas: 2 }, 2],
+  ['runs with one', { replicas: 1 }, 1],
+])('three volumes wait, and the manifest says one member: a set that %s', async (_, live, count) => {
+  const names = [0, 1, 2].map((ordinal) => `data-kafka-${ordinal}`);
+  const pvs = names.map((name) => pvObject({ name: `pv-${name}`, handle: `vol-${name}`, claim: `shop/${name}` }));
+  const planned = await planIn(
+    pvRebind,
+    { namespace: 'shop', manifests: '/m' },
+    {
+      objects: [namespaceObject(), nodeObject(), setObject(live), ...pvs],
+      volumes: names.map((name) => ec2VolumeFor(`vol-${name}`, name)),
+      files: [{ path: '/m/set.json', text: JSON.stringify(setObject({ replicas: 1 })) }],
+    },
+  );
+  const claims = changesIn(planned).filter(({ object }) => object.kind === 'PersistentVolumeClaim');
+  expect(claims.map(({ object }) => object.name)).toEqual(names.slice(0, count));
+});
