@@ -2,7 +2,7 @@ import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, CASCADING } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
-import { filledWith, generatedByAll, hasNoFunction, type Parameters, type Searched } from './generators.ts';
+import { filledWith, generatedByAll, hasNoFunction, type Parameters, placesIn, type Searched } from './generators.ts';
 import type { Manifest } from './manifest.ts';
 import { MEMBER, withTraits } from './members.ts';
 import { mergedWith } from './merge.ts';
@@ -40,6 +40,7 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
       ...one,
       name: one.name === PATCHED_NAME ? one.name : withTraits(one.name, parameters),
       ...(member !== undefined && { member }),
+      foundAt: placesIn(parameters),
       ...(open.length > 0 && { computedFrom: namedIn(`${open.join(' ')} ${patch}`, parameters) }),
     };
   });

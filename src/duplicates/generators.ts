@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path/posix';
+import { basename, dirname, join } from 'node:path/posix';
 import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { MEMBER, membersIn, TRAITS, traitsOf } from './members.ts';
@@ -155,6 +155,29 @@ function chosenBy(entries: readonly Json[], find: (pattern: string) => readonly 
 export function isRead(path: string, pattern: string): boolean {
   const plain = pattern.replace(/^(?:\.?\/)+/, '').replaceAll('/', '\u0001');
   return matchesGlob(path.replaceAll('/', '\u0001'), plain.replaceAll(/\*{2,}/g, '*'));
+}
+
+/** Whether a pattern of these generators, or of those within them, fits a folder or file. */
+export function isFoundBy(generators: readonly JsonObject[], path: string): boolean {
+  return generators.some(({ git, matrix, merge }) => {
+    const patternsOf = (field: string): string[] =>
+      mapsAt(git, field).flatMap((one) =>
+        isTrue(one['exclude']) ? [] : (textOf(one['path']) ?? '').replaceAll(/\{\{.*?\}\}/g, '*'),
+      );
+    return (
+      patternsOf('directories').some((pattern) => matchesGlob(path, pattern.replaceAll(/\*{2,}/g, '*'))) ||
+      patternsOf('files').some((pattern) => isRead(path, pattern)) ||
+      isFoundBy(mapsAt(matrix ?? merge, 'generators'), path)
+    );
+  });
+}
+
+/** The folders and files that git generators have found for these parameters, also under a `pathParamPrefix`. */
+export function placesIn(parameters: Parameters): string[] {
+  return [parameters, ...Object.values(parameters)].flatMap((one) => {
+    const { path, filename, segments } = mapOf(mapOf(one)['path']);
+    return segments === undefined ? [] : join(textOf(path) ?? '', textOf(filename) ?? '');
+  });
 }
 
 /** The parameters with those of the path, under the name that the generator gives it, and its own `values`, which may need both. */

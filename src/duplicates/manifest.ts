@@ -81,6 +81,8 @@ export interface Manifest extends TextSource {
   readonly made?: JsonObject;
   /** The ApplicationSet or ResourceSet that makes it. */
   readonly madeBy?: string;
+  /** The folders and files by which the git generators of its set have found it. */
+  readonly foundAt?: readonly string[];
   /** Where its set computes its source or destination with functions: the parameters that these may read. */
   readonly computedFrom?: string;
   /** A cluster has printed it: it may be a copy that nobody applies (printed.ts). */

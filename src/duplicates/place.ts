@@ -17,7 +17,7 @@ import type { Kustomization } from './kustomization.ts';
 import { foldersAround } from './layout.ts';
 import { likeliestAmong } from './likeliest.ts';
 import type { Manifest, Owner } from './manifest.ts';
-import { missingAmong } from './missing.ts';
+import { type Missing, missingAmong } from './missing.ts';
 import { inNamespace } from './naming.ts';
 import { coveredBy, partsOf, readIn, type Parts, type Written } from './parts.ts';
 import { withoutCopies } from './printed.ts';
@@ -43,6 +43,8 @@ export interface Placement {
   readonly idle: readonly Deployment[];
   /** What a deployment would read of these files; undefined where its folder is not among them. */
   readonly builtBy: (deployment: Deployment) => readonly Manifest[] | undefined;
+  /** Whether kustomize would refuse to build that of these files. */
+  readonly refuses: (by: Manifest, deployment: Deployment) => boolean;
   /** Which lists bring an object to its owner more than once (taken-up.ts). */
   readonly whyTwice: (one: Manifest) => string | undefined;
 }
@@ -59,6 +61,7 @@ const AS_WRITTEN = {
   stuck: new Set<string>(),
   idle: [],
   builtBy: () => undefined,
+  refuses: () => false,
   whyTwice: () => undefined,
 };
 
@@ -136,7 +139,7 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
   const { unread, notSeen: unreadNamed } = unreadIn(readings, placed, written, parts);
   return {
     manifests: [...placed, ...trackedNamespaces(placed)],
-    builtBy: (deployment) => objectsFor(deployment, parts),
+    ...trialsWith(parts, missing),
     unread,
     leftOut,
     ...troubleAmong(attempts, parts),
@@ -177,9 +180,15 @@ function withCluster(folders: readonly string[], rootOf: RootOf): (all: readonly
   };
 }
 
-function objectsFor(deployment: Deployment, parts: Parts): readonly Manifest[] | undefined {
-  const folders = parts.layout.find(deployment.path);
-  return folders.length === 0 ? undefined : folders.flatMap((folder) => parts.build(deployment, folder));
+function trialsWith(parts: Parts, { isRefused }: Missing): Pick<Placement, 'builtBy' | 'refuses'> {
+  return {
+    builtBy: (deployment) => {
+      const folders = parts.layout.find(deployment.path);
+      return folders.length === 0 ? undefined : folders.flatMap((folder) => parts.build(deployment, folder));
+    },
+    refuses: (by, deployment) =>
+      parts.layout.find(deployment.path).some((one) => isRefused(by, deployment, one, readIn(deployment, one, parts))),
+  };
 }
 
 function idOf({ file, ordinal }: Manifest): string {

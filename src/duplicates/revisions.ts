@@ -64,7 +64,7 @@ export function readElsewhere(before: readonly Manifest[], after: readonly Manif
 }
 
 /** The version of a chart is left out: charts are named as not seen. */
-function revisionsOf(one: Manifest): string[] {
+export function revisionsOf(one: Manifest): string[] {
   const spec = one.deploys?.['spec'];
   if (one.kind === 'GitRepository') return [JSON.stringify((isJsonObject(spec) ? spec['ref'] : undefined) ?? {})];
   if (one.kind !== 'Application') return [];

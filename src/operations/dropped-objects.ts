@@ -1,17 +1,15 @@
 import { normalize } from 'node:path/posix';
 import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
-import { deploymentsOf, labelOf, type Deployment } from '../duplicates/deployments.ts';
+import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
 import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { identityKey } from '../duplicates/moves.ts';
-import { isOfSet, takenFrom } from '../duplicates/prune.ts';
+import { isOfSet } from '../duplicates/prune.ts';
 import { isSet, ofSameSet } from '../duplicates/sets.ts';
 import { knownKind } from '../model/kube-kinds.ts';
 import type { Scan } from './scan-manifests.ts';
-import { folderAfter } from './stuck-owners.ts';
-import { filesLeft } from './unjudged-changes.ts';
 
 /** An object that its owner drops, although the repository may still have it. */
 export interface Leaving {
@@ -50,44 +48,6 @@ export function droppedByOne(
     const because = `${manifest.owner.label} held it too, and ${isOwnerDeleted ? 'is deleted' : 'drops it'}; ${still} still needs it${isOpen ? ', if both deploy to one namespace' : ''}`;
     return [{ manifest, because, isOwnerDeleted }];
   });
-}
-
-/**
- * An owner gets its new path, or is deleted, only when the owner above it syncs. Until then it reads its old folder at the new commit, and
- * prunes what has left that folder. Returns only what holds data: the rest is made again.
- */
-export async function syncedFirst(before: Scan, after: Scan): Promise<Leaving[]> {
-  const keyOf = ({ owner, path }: Deployment): string => [owner.label, owner.home, path].join('\0');
-  const still = new Set(after.manifests.flatMap(deploymentsOf).map(keyOf));
-  const below = belowAmong(before.manifests);
-  const changed = new Set<Manifest>();
-  for (const owner of before.manifests.filter((one) => one.deploys && (isManaged(one.owner) || !isPutAway(one))))
-    for (const old of deploymentsOf(owner).filter((one) => one.owner.prunes && !still.has(keyOf(one))))
-      if ((await folderAfter(old.path, before, after)) === 'there') changed.add(owner);
-  const files = await filesLeft([...changed].flatMap(below), after);
-  return [...changed].flatMap((owner) =>
-    below(owner)
-      .filter((one) => one.installs !== undefined || takenFrom(one) !== undefined)
-      .filter(hasLeft(owner, before, after, files))
-      .map((manifest) => ({
-        manifest,
-        because: `${labelOf(owner)} can first sync its old folder, which no longer has it${owner.kind === 'Application' ? ' (if nothing is left there, only with allowEmpty or by hand)' : ''}`,
-      })),
-  );
-}
-
-/** Tells what the old folders of an owner no longer come to. Where one was not read again, only `files`, those that are left, can tell. */
-function hasLeft(owner: Manifest, before: Scan, after: Scan, files: ReadonlySet<string>): (one: Manifest) => boolean {
-  const [were, are] = [before, after].map(({ placements }) => {
-    const built = deploymentsOf(owner).map((old) => placements.get(owner.root)?.builtBy(old));
-    return built.includes(undefined) ? undefined : new Set(built.flatMap((all = []) => all.map(nameOf)));
-  });
-  return (one) => (were && are && !one.made ? were.has(nameOf(one)) && !are.has(nameOf(one)) : !files.has(one.file));
-}
-
-/** As kustomize builds it, before Flux fills in a variable. */
-function nameOf({ kind, name, unfilled }: Manifest): string {
-  return `${kind} ${unfilled?.replace(/^[^/]*\//, '') ?? name}`;
 }
 
 /** An owner that lies in its own folder, and no longer finds itself there, prunes itself. Its file is still in the repository. */

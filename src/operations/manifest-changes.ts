@@ -28,7 +28,6 @@ import {
   droppedBySet,
   inSameSync,
   ofNamesakes,
-  syncedFirst,
   takenOverBySet,
 } from './dropped-objects.ts';
 import { type HandedOver, handedOverAmong } from './handed-over.ts';
@@ -36,6 +35,7 @@ import { leavingObjects, redirected, type RedirectedApplication } from './redire
 import { remadeAmong } from './remade-objects.ts';
 import { valuesOf, type Scan } from './scan-manifests.ts';
 import { abandonedIn, brokenAmong, type Stuck, stuckIn, withoutUnreached } from './stuck-owners.ts';
+import { syncedFirst } from './synced-first.ts';
 import { withOwners } from './taken-along.ts';
 import {
   armedAmong,

@@ -52,7 +52,7 @@ export interface Scan {
   /** Owners that read a folder which is not there (place.ts). */
   readonly stuck: ReadonlySet<string>;
   /** By root. */
-  readonly placements: ReadonlyMap<string, Pick<Placement, 'whyTwice' | 'builtBy'>>;
+  readonly placements: ReadonlyMap<string, Pick<Placement, 'whyTwice' | 'builtBy' | 'refuses'>>;
   readonly files: readonly ManifestFile[];
   readonly objects: number;
   readonly reread: (file: string) => Promise<string>;
@@ -71,7 +71,7 @@ interface Gathered {
   readonly fetched: string[];
   readonly unread: Unread[];
   readonly stuck: Set<string>;
-  readonly placements: Map<string, Pick<Placement, 'whyTwice' | 'builtBy'>>;
+  readonly placements: Map<string, Pick<Placement, 'whyTwice' | 'builtBy' | 'refuses'>>;
   readonly files: Map<string, ManifestFile>;
   objects: number;
 }
@@ -154,7 +154,7 @@ async function scanRoot(
   into.unreadable.push(...placement.problems);
   const unapplied = await unappliedPlaces(kustomizations, [...read.manifests, ...placed], readersOf(into, from));
   for (const one of [...placement.unread, ...unapplied]) into.unread.push(one);
-  into.placements.set(root, { whyTwice: placement.whyTwice, builtBy: placement.builtBy });
+  into.placements.set(root, { whyTwice: placement.whyTwice, builtBy: placement.builtBy, refuses: placement.refuses });
   for (const one of placement.stuck) into.stuck.add(one);
   for (const one of placement.idle) {
     // a folder that is there and has no manifest is deployed as it is: empty
