@@ -141,7 +141,7 @@ function consequenceOf(
 /** The object that the Change itself deletes: no consequence, unless it is data. */
 function ownLoss(was: Thing, view: ClusterView): Consequence[] {
   if (dataOf(was, view) !== 'lost') return [];
-  return [{ effect: 'deletes', object: refOf(was), through: 'its data goes with it', data: 'lost' }];
+  return [{ effect: 'deletes', object: refOf(was), through: 'no policy keeps that', data: 'lost' }];
 }
 
 /** Where claims may not be read, nobody can tell whether some go with this object. */

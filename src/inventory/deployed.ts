@@ -71,3 +71,8 @@ function policyIn(applied: string): string {
     return 'Retain';
   }
 }
+
+/** How to stop Argo CD or Flux, as a sentence without its full stop. */
+export function stopDeployerText(namespace: string): string {
+  return `To stop it, run protect-data for namespace ${namespace} (with --alongside, if a run is paused)`;
+}

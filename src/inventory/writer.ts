@@ -1,7 +1,11 @@
+import { stopDeployerText } from './deployed.ts';
 import { listAt, textAt } from './fields.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { ObjectRef } from '../model/object-ref.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
+
+/** The names under which Argo CD and Flux write. */
+const DEPLOYERS: ReadonlySet<string> = new Set(['argocd-controller', 'kustomize-controller', 'helm-controller']);
 
 /**
  * Who acts against drctl on an object, as far as it tells: the controller that it belongs to, or whoever wrote it last
@@ -25,5 +29,7 @@ export async function otherWriterOf(object: ObjectRef, world: Pick<ReadWorld, 'k
   const own = writers.find(({ manager }) => manager.startsWith('drctl'));
   // a program that wrote before drctl has not undone what it did
   const last = writers.find(({ manager, time }) => !manager.startsWith('drctl') && time >= (own?.time ?? ''));
-  return last && `${last.manager}, which wrote it last (${last.time})`;
+  const advice =
+    namespace !== undefined && DEPLOYERS.has(last?.manager ?? '') ? `. ${stopDeployerText(namespace)}` : '';
+  return last && `${last.manager}, which wrote it last (${last.time})${advice}`;
 }

@@ -1,6 +1,6 @@
 import { retainLine } from '../model/retain-line.ts';
 import { deletionOf, scaleObject } from '../changes/index.ts';
-import { deployerOf, writtenBackOf } from '../inventory/deployed.ts';
+import { deployerOf, stopDeployerText, writtenBackOf } from '../inventory/deployed.ts';
 import { numberAt } from '../inventory/fields.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { pvFactsOf } from '../inventory/persistent-volume.ts';
@@ -113,9 +113,7 @@ function unknownKinds(objects: readonly KubeObject[]): string[] {
 function undoerOf(object: KubeObject): string[] {
   const [by, { namespace }] = [deployerOf(object), object.metadata];
   if (by === undefined || namespace === undefined || !/^(?:Application|Kustomization|HelmRelease) /.test(by)) return [];
-  return [
-    `${by} has deployed this, and can undo it unless it is stopped. To stop it, run protect-data for namespace ${namespace} (with --alongside, if a run is paused).`,
-  ];
+  return [`${by} has deployed this, and can undo it unless it is stopped. ${stopDeployerText(namespace)}.`];
 }
 
 /** A volume without a claim loses its disk as soon as its policy is Delete again. */

@@ -59,7 +59,7 @@ export function outcomeOf(
       ...keptAsTheyWere(claims, others),
     };
   if (phase === 'Completed') {
-    const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet)`;
+    const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet). If nothing else makes that, ${forgetLine(name, veleroNamespace)}`;
     return { effect: 'changes', items: [{ key, changes: [], ready: 0, because }], because };
   }
   const why = [textAt(restore, 'status', 'failureReason'), ...textsAt(restore, 'status', 'validationErrors')].filter(
@@ -70,6 +70,26 @@ export function outcomeOf(
     effect: 'blocked',
     because: `restore ${name} ended ${phase}${why.length > 0 ? `: ${why.join('; ')}` : ''}, ${errors} errors; missing: ${lacking.join(', ')}`,
     next: retryLines(name, veleroNamespace),
+  };
+}
+
+/** Blocked where the namespace was deleted after the Restore had ended: the step would wait for it in vain. */
+export function outlived(
+  restore: KubeObject,
+  namespace: KubeObject | undefined,
+  veleroNamespace: string,
+): Planned | undefined {
+  const ended = Date.parse(textAt(restore, 'status', 'completionTimestamp') ?? '');
+  const { creationTimestamp = '', deletionTimestamp } = namespace?.metadata ?? {};
+  const isThere =
+    namespace !== undefined && deletionTimestamp === undefined && !(Date.parse(creationTimestamp) > ended);
+  if (textAt(restore, 'status', 'phase') !== 'Completed' || isThere) return undefined;
+  const { name } = restore.metadata;
+  return {
+    effect: 'blocked',
+    because: `restore ${name} has ended, and its namespace is gone or was made anew: it brings nothing more`,
+    next: [forgetLine(name, veleroNamespace)],
+    lasting: true,
   };
 }
 

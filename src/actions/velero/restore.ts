@@ -7,13 +7,13 @@ import { formatDuration } from '../../model/duration.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
-import { namespaceStateOf, type NamespaceState } from '../kube/apply-observe.ts';
+import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
-import { outcomeOf } from './restore-outcome.ts';
+import { outcomeOf, outlived } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
 import { alreadyThere, hasNoData } from './already-there.ts';
@@ -99,7 +99,7 @@ interface Seen {
   readonly exposed: Exposed;
   readonly now: number;
   /** The namespace to restore. */
-  readonly place: NamespaceState;
+  readonly place: KubeObject | undefined;
 }
 
 /**
@@ -148,8 +148,7 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
   const kube = world.kube(situation.endpoint);
   const namespace = given.veleroNamespace;
-  const [place, backups, locations, schedules, restores, volumes, expected] = await Promise.all([
-    kube.get({ apiVersion: 'v1', kind: 'Namespace', name: given.namespace }),
+  const [backups, locations, schedules, restores, volumes, expected] = await Promise.all([
     backupsIn(kube, namespace),
     locationsIn(kube, namespace),
     schedulesIn(kube, namespace),
@@ -162,6 +161,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
       }),
     ),
   ]);
+  // after the Restores: one that has ended has made its namespace by then
+  const place = await kube.get({ apiVersion: 'v1', kind: 'Namespace', name: given.namespace });
   const restore = restores.find(({ metadata }) => metadata.name === restoreNameOf(given, situation));
   const brings = given.volumes === 'restore-data';
   const copied = brings && {
@@ -172,7 +173,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const ofNamespace = withOwners(volumes, strays).filter(({ claim }) => claim?.namespace === given.namespace);
   const survivors = brings ? await survivorsOf(ofNamespace, world, situation) : [];
   return {
-    place: namespaceStateOf(place),
+    place,
     backups,
     ...(copied && { copied }),
     locations,
@@ -259,8 +260,9 @@ function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | u
 }
 
 function planned(given: Input, seen: Seen, situation: Situation): Planned {
-  if (seen.restore) return outcomeOf(seen.restore, { ...given, ...seen });
-  const { terminating, heldBy } = seen.place;
+  if (seen.restore)
+    return outlived(seen.restore, seen.place, given.veleroNamespace) ?? outcomeOf(seen.restore, { ...given, ...seen });
+  const { terminating, heldBy } = namespaceStateOf(seen.place);
   // Velero would fail each object
   if (terminating) {
     const because = `waits for the old namespace ${given.namespace} to be gone${heldBy === '' ? '' : `: ${heldBy}`}`;

@@ -49,11 +49,16 @@ export async function survivorsOf(
 export function refusalBeside(
   survivors: readonly Survivor[],
   { backup, evidence }: { readonly backup: { readonly name: string } | undefined; readonly evidence: Evidence },
-  when: Pick<Situation, 'impactAt'>,
+  when: Pick<Situation, 'impactAt' | 'backup'>,
 ): Planned | undefined {
+  // a Released copy may have been written to: only a person who names another backup gives that up
+  const isGivenUp = (from: string): boolean => when.backup !== undefined && !isLabelOf(when.backup, from);
   const copies = survivors.filter(
     ({ restoredFrom, createdAt, phase, isCopy }) =>
-      restoredFrom !== undefined && isCopy && isMadeAfter(createdAt, when.impactAt) && phase !== 'Released',
+      restoredFrom !== undefined &&
+      isCopy &&
+      isMadeAfter(createdAt, when.impactAt) &&
+      (phase !== 'Released' || isGivenUp(restoredFrom)),
   );
   const others = survivors.filter((one) => !copies.includes(one));
   if (others.length > 0) return survived(others, evidence, when);

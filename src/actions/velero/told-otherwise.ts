@@ -20,7 +20,7 @@ interface Restored {
 
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */
 export function fromAnother(
-  { veleroNamespace }: Place,
+  { namespace, veleroNamespace }: Place,
   { restore, claims, missing }: Restored & { readonly missing: readonly string[] },
   { backup }: Situation,
 ): Planned | undefined {
@@ -41,6 +41,9 @@ export function fromAnother(
       next: [forgetLine(restore.metadata.name, veleroNamespace)],
       lasting: true,
     };
+  const names = claims.flatMap(({ name, state, backup: from }) =>
+    state === 'older' || from === undefined ? [] : name,
+  );
   const done = !restore || hasEnded(restore) ? 'was restored already' : 'is being restored';
   return {
     effect: 'blocked',
@@ -48,6 +51,11 @@ export function fromAnother(
     next: [
       `to go on with ${used}: --backup ${used}`,
       `see what the other one holds: velero backup describe ${backup} --details`,
+      ...(names.length === 0 || (restore && !hasEnded(restore))
+        ? []
+        : [
+            `to begin again with ${backup}, give up what was written since, and delete the claims: kubectl -n ${namespace} delete pvc ${names.join(' ')}`,
+          ]),
     ],
     lasting: true,
   };

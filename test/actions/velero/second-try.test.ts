@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2Volume, namespaceObject, pvObject } from '../../inventory/objects.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const situation = { impactAt: '2026-11-20T10:00:00Z' };
@@ -25,7 +25,7 @@ describe('a step whose filters were corrected', () => {
   const settings = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings', namespace: 'shop' } };
   const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
   const plan = (filters: JsonObject, objects: KubeObject[]) =>
-    planIn(veleroRestore, { ...input, ...filters }, { objects: [...around, ...objects] }, situation);
+    planIn(veleroRestore, { ...input, ...filters }, { objects: [...around, namespaceObject(), ...objects] }, situation);
   const completed = async (filters: JsonObject): Promise<KubeObject> => ({
     ...(changesIn(await plan(filters, []))[0]?.after as unknown as KubeObject),
     status: { phase: 'Completed' },
@@ -41,6 +41,53 @@ describe('a step whose filters were corrected', () => {
       expect((await plan({}, [first, await completed({}), settings])).effect).toBe('satisfied');
     },
   );
+});
+
+describe('a Restore that has completed', () => {
+  const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
+  const plan = (objects: KubeObject[]) => planIn(veleroRestore, input, { objects: [...around, ...objects] }, situation);
+  const madeAt = (creationTimestamp: string): KubeObject[] => [
+    { ...namespaceObject(), metadata: { name: 'shop', creationTimestamp } },
+  ];
+
+  it.each([
+    ['is gone', [], 'blocked'],
+    ['was made anew', madeAt('2026-11-20T10:30:00Z'), 'blocked'],
+    ['is the one that it has made', madeAt('2026-11-20T10:19:00Z'), 'changes'],
+  ])('says how to try again, where its namespace %s', async (_, namespace, effect) => {
+    const status = { phase: 'Completed', completionTimestamp: '2026-11-20T10:20:00Z' };
+    const restore = { ...(changesIn(await plan([]))[0]?.after as unknown as KubeObject), status };
+    const planned = await plan([restore, ...namespace]);
+    expect(planned.effect).toBe(effect);
+    expect(JSON.stringify(planned)).toContain('delete restores.velero.io');
+  });
+});
+
+describe('another backup after a restore that has brought a part', () => {
+  const labels = { 'velero.io/backup-name': 'newer', 'velero.io/restore-name': 'drctl-1' };
+  const restored = (one: KubeObject): KubeObject => ({
+    ...one,
+    metadata: { ...one.metadata, labels, creationTimestamp: '2026-11-20T10:10:00Z' },
+  });
+  const volumes = [ec2Volume('vol-0', { createTime: '2026-11-20T10:10:00Z', snapshotId: 'snap-0' })];
+  const expected = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'data-kafka-0' }];
+  const plan = (objects: KubeObject[], backup?: string) =>
+    planIn(
+      veleroRestore,
+      { namespace: 'shop', volumes: 'restore-data', expect: expected },
+      { objects: [...around, ...objects.map(restored)], volumes },
+      { ...situation, ...(backup && { backup }) },
+    );
+
+  it('names the claims that must go, and then their volumes', async () => {
+    const bound = [claimObject(), pvObject({ phase: 'Bound', uid: 'new-uid' })];
+    expect(blockedBecause(await plan(bound, 'hourly'))).toContain('delete pvc data-kafka-0');
+    expect(blockedBecause(await plan([pvObject()], 'hourly'))).toContain('kubectl delete pv pv-0');
+  });
+
+  it('gives up no Released copy unless a person has named the other backup', async () => {
+    expect(blockedBecause(await plan([pvObject()]))).toContain('survives');
+  });
 });
 
 describe('a PersistentVolume whose disk is gone', () => {
