@@ -181,14 +181,14 @@ function whyOwners(
 function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
   const [first, second] = firsts;
   if (!first || !second || new Set(firsts).size < firsts.length) return undefined;
-  if (!firsts.every((one) => one.kind === 'Application' && !isManaged(one.owner) && !isElsewhere(one)))
+  if (!firsts.every((one) => targetOf(one) && one.kind === first.kind && !isManaged(one.owner) && !isElsewhere(one)))
     return undefined;
   const isOwn = (sides: readonly (string | undefined)[]): boolean =>
     !sides.includes(undefined) && new Set(sides).size === firsts.length;
   if (firsts.some(({ name }) => name !== first.name)) {
     const clusters = firsts.map(({ file }) => CLUSTER.exec(file)?.[0]);
     return isOwn(clusters)
-      ? `They begin at Applications in ${clusters.join(' and ')}, which nobody here deploys. Each cluster may have its own Argo CD`
+      ? `They begin at ${first.kind}s in ${clusters.join(' and ')}, which nobody here deploys. Each cluster may have its own Argo CD`
       : undefined;
   }
   const targets = firsts.flatMap((one) => targetOf(one) ?? []);
@@ -196,7 +196,7 @@ function oneForEachCluster(firsts: readonly Manifest[]): string | undefined {
   const isParted = isOwn(firsts.map((one) => memberIn(folderOf(one))));
   if (!isParted && !(isOnePlace && isOwn(firsts.map(environmentOf)))) return undefined;
   const [one, other] = [first, second].map((each) => (first.file === second.file ? folderOf(each) : each.file));
-  return `${one} and ${other} each begin with an Application ${first.name} that nobody here deploys. A cluster may get only one of them`;
+  return `${one} and ${other} each begin with an ${first.kind} ${first.name} that nobody here deploys. A cluster may get only one of them`;
 }
 
 /** Each manifest begins at a set in the overlay of another environment, which nobody here deploys, and stays in the cluster of its Argo CD. */
@@ -221,6 +221,13 @@ function memberIn(folder: string): string | undefined {
   const names = folder.split('/');
   const at = names.findLastIndex((name, index) => index < names.length - 1 && PARENTS.test(name));
   return at < 0 ? undefined : names.slice(0, at + 2).join('/');
+}
+
+/** `envs/prod` of `envs/prod/shop`, and `shop/prod` of `shop/prod/db`. */
+export function environmentFolderOf(folder: string): string | undefined {
+  const names = folder.split('/');
+  const at = names.findLastIndex((name) => ENVIRONMENT.test(name));
+  return memberIn(folder) ?? (at < 0 ? undefined : names.slice(0, at + 1).join('/'));
 }
 
 /** The environment that both the path of an Application's file and its source name: by its path, its revision or its files of values. */

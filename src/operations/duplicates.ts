@@ -6,7 +6,8 @@ import { certainParts } from '../duplicates/certain-parts.ts';
 import { withChartOwners } from '../duplicates/chart-folders.ts';
 import { wasThere, withNewNamed } from '../duplicates/before.ts';
 import { explain, type Duplicate } from '../duplicates/explain.ts';
-import { findCollisions } from '../duplicates/find.ts';
+import { type Collision, findCollisions } from '../duplicates/find.ts';
+import { madeApartAmong } from '../duplicates/made-apart.ts';
 import { isArgoObject, type Surroundings } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import type { UnrenderedChart } from '../duplicates/roles.ts';
@@ -173,7 +174,8 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
     collisions.flatMap((collision) => collision.manifests),
     scan,
   );
-  const apartOf = apartIn(collisions, scan.manifests, scan.unrendered);
+  const [inLayout, bySets] = [apartIn(collisions, scan.manifests, scan.unrendered), madeApartAmong(scan.manifests)];
+  const apartOf = (collision: Collision): string | undefined => inLayout(collision) ?? bySets(collision);
   // --namespace says that its objects, and piped input, go to one cluster. It says nothing about other namespaces.
   const isMeant = (one: Manifest): boolean =>
     (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;

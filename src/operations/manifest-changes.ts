@@ -11,6 +11,7 @@ import { stayersAmong, type Stayer } from '../duplicates/left-behind.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { compareIdentities, mayBeSame, type Move } from '../duplicates/moves.ts';
 import { newlyDeployed } from '../duplicates/newly-deployed.ts';
+import { inUndeployedEnvironments } from '../duplicates/other-environments.ts';
 import { prunableAmong, prunedOf, takenFrom, takenWith, type Pruned } from '../duplicates/prune.ts';
 import { releasesIn, renamedReleases, sharersAmong, uninstalled } from '../duplicates/releases.ts';
 import { openSetsBetween } from '../duplicates/resource-sets.ts';
@@ -112,13 +113,12 @@ export async function compareScans(
     ...known.stayers.map(({ deployer }) => deployer),
     ...known.waiting,
   ];
-  const unaccounted = unaccountedFor(
-    standing,
-    told,
-    known.stuck.has,
-    surroundings,
-    later.files.map(({ shown }) => shown),
-  );
+  const files = later.files.map(({ shown }) => shown);
+  const undeployed = { before: inUndeployedEnvironments(earlier.manifests, standing.before), after: later.manifests };
+  const unaccounted = [
+    ...unaccountedFor(standing, told, known.stuck.has, surroundings, files),
+    ...unaccountedFor(undeployed, [], known.stuck.has, surroundings, files),
+  ];
   const named = new Set(
     [...told, ...[...known.applications, ...known.moved].map((one) => one.before)].map(
       ({ kind, name }) => `${kind} ${name}`,
@@ -252,7 +252,7 @@ async function judgedChanges(
     mended: [...mendedIn(earlier, later), ...armedAmong(kept)],
     operated: handedOver.filter(isOperated).map(({ manifest }) => manifest),
     forced: remade.doubted.filter((one) => !isStuck(one)),
-    waiting: await waitingAmong(gone.filter(isStuck), broken, earlier, later),
+    waiting: await waitingAmong(gone.filter(isStuck), { broken, isAbandoned }, before, later),
     recomputed: [...recomputedAmong(kept), ...sentElsewhere(kept), ...renamedUnowned(found.moved, isPrunable)],
     unread: [...new Set([...fewerIn(earlier.fetched, later.fetched), ...changedAmong(earlier.unread, later.unread)])],
     handedOver: handedOver.filter(({ guard }) => guard === undefined),
@@ -293,13 +293,18 @@ function whyGoneIn(
 /** Data that is gone, and whose owner seems unable to sync. */
 async function waitingAmong(
   gone: readonly Manifest[],
-  broken: ReadonlySet<Manifest>,
+  { broken, isAbandoned }: { readonly broken: ReadonlySet<Manifest>; readonly isAbandoned: (one: Manifest) => boolean },
   earlier: Scan,
   later: Scan,
 ): Promise<Manifest[]> {
   const isData = (one: Manifest): boolean => takenFrom(one) !== undefined || one.installs !== undefined;
+  // the data of an owner whose file is gone may lie in a component, which stays
+  const owners = gone.filter((one) => one.deploys && takenWith(one, one.deploys) !== undefined && !isAbandoned(one));
+  const files = await filesLeft(owners, later);
+  const ofGone = owners.filter(({ file }) => !files.has(file)).flatMap(belowAmong(earlier.manifests));
+  const changed = await inChangedFiles(gone.filter(isData), earlier, later);
   return [
-    ...(await inChangedFiles(gone.filter(isData), earlier, later)),
+    ...new Set([...ofGone.filter(isData), ...changed]),
     ...(await leftBrokenFiles([...broken].filter(isData), earlier, later)),
   ];
 }
