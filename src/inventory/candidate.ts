@@ -21,6 +21,8 @@ export interface ExpectedClaim {
   readonly wasOn?: string;
   /** The PersistentVolume that the manifests give the claim. Not from a dump of after the incident start. */
   readonly dumpedOn?: string;
+  /** The disks of all PersistentVolumes of the manifests, by their names. */
+  readonly handles?: ReadonlyMap<string, string | undefined>;
   /** PersistentVolumes of the manifests that name no claim, and that no claim names. */
   readonly unpaired?: readonly string[];
   /** Where two volumes answer to the claim: the one that a person chose, as EC2 id, handle or PV name. */

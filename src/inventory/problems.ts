@@ -10,6 +10,7 @@ import {
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
 import { newClaimProblems, isNewer } from './new-volumes.ts';
+import { otherDiskProblems } from './other-disk.ts';
 import { attachmentProblems, zoneProblems } from './placement.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { bytesOf, gibOf } from './quantity.ts';
@@ -42,6 +43,7 @@ export function problemsOf(question: Question): Problem[] {
     ...pvProblems(own, question.sharers).filter(({ code }) => !isGone || code !== 'terminating'),
     ...cloud,
     ...claimProblems(own.pv, question.claim),
+    ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live)),
     ...zoneProblems(own, question.survey),
     ...attachmentProblems(own, question.survey),
     ...liveProblems(own, question),

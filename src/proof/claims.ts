@@ -153,7 +153,7 @@ function ofAnotherLife(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | u
   if (!disk) return besideDump(claim, pv, at);
   const doubt = (why: string): Finding => ({
     state: 'unseen',
-    text: `Claim ${name} is on volume ${disk.id}, ${why}. If it is right: --choose ${name}=${disk.id}`,
+    text: `Claim ${name} is on volume ${disk.id}, ${why}. If ${disk.id} is right: --choose ${name}=${disk.id}`,
     look: `aws ec2 describe-volumes --volume-ids ${disk.id}`,
   });
   if (!isYoung(pv.createdAt ?? '', at))

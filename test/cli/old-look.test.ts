@@ -16,3 +16,27 @@ it('a resume that stops at another question shows that question and not the old 
   expect(text).toMatch(/^PAUSED.*\nA manifest has changed/);
   expect(text).not.toContain('no pod runs');
 });
+
+it.each([
+  ['rebind', /^PAUSED/],
+  ['proof', /^NOT PROVEN/],
+])('trouble of %s after a look has the right head', (step, head) => {
+  const proved = { type: 'run.proved', findings: [{ state: 'bad', text: 'no pod runs' }] } as const;
+  const question = { id: 'q', kind: 'trouble', step, subject: digestOf('q'), text: 'Blocked', choices: [] } as const;
+  const because = 'it is blocked';
+  const asked = [
+    { type: 'question.asked', question },
+    { type: 'run.paused', because, waitingFor: [] },
+  ] as const;
+  const state = stateOf(
+    linesOf([
+      opened(),
+      { type: 'step.began', step: 'rebind', when: true },
+      { type: 'step.ended', step: 'rebind', end: 'done', because: '' },
+      proved,
+      ...asked,
+    ]),
+  );
+  const end = { run: 'r1', outcome: 'paused', exit: 'paused', because, waitingFor: [], state } as const;
+  expect(resultText(end, { width: 80, colour: false })).toMatch(head);
+});

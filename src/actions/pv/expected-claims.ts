@@ -4,7 +4,7 @@ import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Operator } from '../../inventory/operators/operator.ts';
-import { definedOf } from '../../inventory/persistent-volume.ts';
+import { definedOf, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { classNameOf } from '../../inventory/class-name.ts';
@@ -36,8 +36,11 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
   const unpaired = manifests.flatMap(({ kind, metadata: { name }, spec }) =>
     kind === 'PersistentVolume' && fieldOf(spec, 'claimRef') === undefined && !paired.has(name) ? name : [],
   );
+  const volumes = manifests.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
+  const handles = new Map(volumes.map(({ name, handle }) => [name, handle]));
   return [...claims.values()].map((claim) => ({
     ...claim,
+    ...(handles.size > 0 && { handles }),
     ...(unpaired.length > 0 && { unpaired }),
     ...definedOf({ chosen: sources.choose?.[claim.name], dumpedOn: dumped.get(`${namespace}/${claim.name}`) }),
   }));

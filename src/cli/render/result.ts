@@ -4,6 +4,7 @@ import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { drctlCommand, quoted } from '../../model/quote.ts';
 import { isProven } from '../../model/proof.ts';
+import type { Question } from '../../model/question.ts';
 import type { RunResult } from '../../engine/runs/outcome.ts';
 import { doneChanges, hasEnded, lostChanges, type RunState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
@@ -79,7 +80,8 @@ function headOf({ outcome, exit, state }: RunResult): string {
 function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean {
   if (outcome !== 'paused' || proof === undefined || isProven(proof.findings)) return false;
   // a resume that stops at another question has not looked again
-  const isAskedSince = openQuestions.some(({ question, at }) => question.kind !== 'trouble' && at > proof.at);
+  const isOfLook = ({ kind, step = '' }: Question): boolean => kind === 'trouble' && !Object.hasOwn(steps, step);
+  const isAskedSince = openQuestions.some(({ question, at }) => !isOfLook(question) && at > proof.at);
   return !isAskedSince && Object.values(steps).every(hasEnded);
 }
 

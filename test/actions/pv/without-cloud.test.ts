@@ -215,3 +215,15 @@ it('the only volume of a claim is not taken if a provisioner has made it after t
   expect((await plan(late, { 'shop/data-kafka-0': 'pvc-old-uid' })).effect).toBe('changes');
   expect((await plan(rbd({ name: 'pvc-old-uid' }))).effect).toBe('changes');
 });
+
+it.each([
+  ['image-0', {}, 'changes'],
+  ['restored', {}, 'blocked'],
+  ['restored', { 'shop/data-kafka-0': 'pv-0' }, 'changes'],
+])('the manifest of a waiting volume names the disk %s, and a person chose %j', async (handle, choices, effect) => {
+  const files = [{ path: '/m/pv.json', text: JSON.stringify(rbd({ handle, phase: 'Bound' })) }];
+  const still = { objects: [...around, rbd({ handle: 'image-0' })], files, noCloud: true };
+  const planned = await planIn(pvRebind, { ...input, manifests: '/m' }, still, { impactAt, choices });
+  expect(planned.effect).toBe(effect);
+  expect(JSON.stringify(planned).includes('its manifest says rbd.csi.ceph.com/restored')).toBe(effect === 'blocked');
+});
