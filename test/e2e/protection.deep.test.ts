@@ -54,6 +54,16 @@ test('a refusal that no review has foretold: the end says first that not all is 
   expect(documentOf(ran).because).toMatch(/^NOT all is protected\. Not finished: "Keep every volume/);
 });
 
+test('protections that cannot even look are all named at the end', async () => {
+  const denied = { status: { code: 403, reason: 'Forbidden', message: 'no right to list' } };
+  await place.fault({ verb: 'list', resource: 'persistentvolumes' }, denied);
+  const off = ['argocd=false', 'velero=false', 'namespace=shop'].flatMap((one) => ['--param', one]);
+  const ran = await place.run(['run', 'protect-data', '--target', 'sandbox', ...off, '--yes', '--json']);
+  expect(documentOf(ran).because).toMatch(
+    /^NOT all is protected\. Not finished: "Keep every volume.*"Tag every volume/,
+  );
+});
+
 test('a template of a Secret among the manifests keeps nothing from being protected', async () => {
   const folder = join(place.program.home, 'chart');
   mkdirSync(folder, { recursive: true });

@@ -1,5 +1,5 @@
 import { isOfOldVolume } from '../../inventory/copies.ts';
-import { isThere, snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { isThere, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
@@ -10,6 +10,7 @@ import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import type { Chosen } from './choose-backup.ts';
 import { takenBy } from './copied-disks.ts';
+import { foreignAmong, type ForeignBackups, foreignDoubts } from './other-clusters.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** What may have newer data of a namespace than any backup, beside the volumes that still name its claims. */
@@ -18,9 +19,11 @@ export interface Better {
   readonly disks: readonly Stray[];
   /** Of old disks, and not by a backup that this Velero knows. */
   readonly snapshots: readonly CloudSnapshot[];
+  /** Any own data is better than that of these. */
+  readonly foreign: ForeignBackups;
 }
 
-export const NOTHING_BETTER: Better = { disks: [], snapshots: [] };
+export const NOTHING_BETTER: Better = { disks: [], snapshots: [], foreign: new Map() };
 
 interface Around {
   /** All of the cluster. */
@@ -39,7 +42,7 @@ export async function betterData(
   const { impactAt, endpoint } = situation;
   const [tagged, owned, machines] = await Promise.all([
     taggedDisks([namespace], pvs, world, situation),
-    snapshotsOfNamespace(namespace, pvs, world, situation),
+    snapshotsOfAnyCluster(namespace, pvs, world, situation),
     world.kube(endpoint).facts('v1', 'Node', {}, ({ spec }) => textAt(spec, 'providerID')?.split('/').at(-1)),
   ]);
   // a dead node keeps its disks. One on a stranger's machine, and without a cluster tag, is that of another cluster
@@ -50,9 +53,10 @@ export async function betterData(
       ? [{ name: disk.id, claim, disk }]
       : [];
   });
-  const all = owned.map(({ snapshot }) => snapshot);
+  const all = owned.flatMap(({ snapshot, owner }) => (owner.is === 'other' ? [] : snapshot));
   const ofBackups = new Set(takenBy(backups, all));
   return {
+    foreign: foreignAmong(backups, owned),
     disks: [...strays.filter(({ pv }) => !pv), ...attached, ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
     snapshots: all.filter(
       (one) => one.state === 'completed' && !one.isCopied && !ofBackups.has(one) && isOfOldVolume(one, all, impactAt),
@@ -63,7 +67,7 @@ export async function betterData(
 /** `isRestored` tells by its name whether a claim is to come out of the backup. */
 export function doubtsBeside(
   backup: BackupFacts | undefined,
-  { disks, snapshots }: Better,
+  { disks, snapshots, foreign }: Better,
   isRestored: (claim: string) => boolean,
 ): Chosen['guards'] {
   const ended = Date.parse(backup?.endedAt ?? backup?.startedAt ?? '');
@@ -71,6 +75,7 @@ export function doubtsBeside(
     .filter((one) => isRestored(claimIn(one)?.name ?? '') && Date.parse(one.startTime) > ended)
     .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
   return [
+    ...foreignDoubts(backup, foreign),
     ...disks.filter(({ claim }) => isRestored(claim.name)).map(diskDoubt),
     ...later.slice(0, 1).map(snapshotDoubt),
   ];

@@ -8,7 +8,7 @@ import type { BackupFacts } from './survey.ts';
 export type CopiedDisks = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 /** Velero's plugin for AWS writes it on each snapshot, beside the tags of the volume (velero-plugin-for-aws, volume_snapshotter.go). */
-const BACKUP_TAG = 'velero.io/backup';
+export const BACKUP_TAG = 'velero.io/backup';
 /** So many of the newest are enough to compare the chosen one with the one before it. */
 const NEWEST = 50;
 

@@ -11,6 +11,7 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
+import { withoutForeign } from './other-clusters.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
 import { outcomeOf, outlived } from './restore-outcome.ts';
@@ -172,9 +173,17 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
   const ofNamespace = withOwners(volumes, strays).filter(({ claim }) => claim?.namespace === given.namespace);
   const survivors = brings ? await survivorsOf(ofNamespace, world, situation) : [];
+  const better = brings
+    ? await betterData(given.namespace, { pvs: volumes, strays, backups }, world, situation)
+    : NOTHING_BETTER;
+  const named = [situation.backup ?? given.backup, textAt(restore, 'spec', 'backupName')];
   return {
     place,
-    backups,
+    backups: withoutForeign(backups, better.foreign, {
+      namespace: given.namespace,
+      impactAt: situation.impactAt,
+      named,
+    }),
     ...(copied && { copied }),
     locations,
     schedules: homesOf(
@@ -191,9 +200,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
     ),
     survivors,
     hollow: brings ? await hollowAmong(ofNamespace, survivors, world) : [],
-    better: brings
-      ? await betterData(given.namespace, { pvs: volumes, strays, backups }, world, situation)
-      : NOTHING_BETTER,
+    better,
     claims: brings
       ? await restoredClaims(expected.filter((one) => one !== undefined), given.namespace, world, situation) // prettier-ignore
       : [],

@@ -35,6 +35,7 @@ import {
   protectOnly,
   type Lacking,
 } from './protect-first.ts';
+import { blockedProtection, withUnprotected } from './unprotected.ts';
 import { validateReviewed } from '../planning/reviewed.ts';
 import { proxyReadsAhead } from '../planning/proxy-reads.ts';
 import { toldOf } from '../../model/told.ts';
@@ -111,7 +112,7 @@ export async function protectFirst(
   // what can protect once somebody has answered is asked about before anything else is
   const others = blocked.filter((step) => !isWaiting(step));
   const isClear = (await protect(await protectionIn(plan, request), context)) && (await clearBlocked(others, context));
-  return isClear ? undefined : endingNow(context, false);
+  return isClear ? undefined : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked));
 }
 
 function lackingOf(

@@ -1,18 +1,25 @@
 import { hasEnded } from '../../journal/fold.ts';
 import { isDrctlError } from '../../model/errors.ts';
+import { type Plan, type PlannedStep, stepsOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
-import { instancesOf } from '../planning/environment.ts';
+import { baseOf, instancesOf } from '../planning/environment.ts';
 import { isProtecting } from '../planning/look.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import type { Ending } from './outcome.ts';
 
 export const NOT_PROTECTED = 'NOT all is protected.';
 
-/** A run that rests in the middle of a protecting step says so first, whatever stopped it. People rely on a protection that they have started. */
-export function withUnprotected(ending: Ending, context: RunContext): Ending {
+/**
+ * A run that rests in the middle of a protecting step says so first, whatever stopped it. People rely on a protection that they have started.
+ * `blocked`: ids of protecting steps that could not even begin.
+ */
+export function withUnprotected(ending: Ending, context: RunContext, blocked: readonly string[] = []): Ending {
   const { event } = ending;
   if (event?.type !== 'run.paused' || ending.because.includes(NOT_PROTECTED)) return ending;
-  const left = context.runbook.phases.flatMap((phase) => phase.steps).filter((step) => isHalfProtected(step, context));
+  const open = new Set(blocked.filter((id) => !hasEnded(context.recorder.state.steps[id])).map(baseOf));
+  const left = context.runbook.phases
+    .flatMap((phase) => phase.steps)
+    .filter((step) => open.has(step.id) || isHalfProtected(step, context));
   if (left.length === 0) return ending;
   const first = `${NOT_PROTECTED} Not finished: ${left.map(({ title }) => `"${title}"`).join(', ')}.`;
   const said = (why: string): string => `${first} ${why.charAt(0).toUpperCase()}${why.slice(1)}`;
@@ -21,6 +28,13 @@ export function withUnprotected(ending: Ending, context: RunContext): Ending {
     because: said(ending.because),
     event: { ...event, because: said(event.because) },
   };
+}
+
+/** Ids of the protecting steps that are blocked. Where there is one, also of those that the plan puts off, and that would be blocked now. */
+export function blockedProtection(plan: Plan, blocked: readonly PlannedStep[]): string[] {
+  const sure = blocked.filter(({ protects }) => protects);
+  const later = stepsOf(plan).filter(({ protects, effect, next }) => protects && effect === 'unknown' && next);
+  return sure.length === 0 ? [] : [...sure, ...later].map(({ id }) => id);
 }
 
 function isHalfProtected(step: Step, { recorder, environment, planning }: RunContext): boolean {
