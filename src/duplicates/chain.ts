@@ -1,3 +1,4 @@
+import { normalize } from 'node:path/posix';
 import { deploymentsOf, labelOf } from './deployments.ts';
 import type { Manifest } from './manifest.ts';
 import { sourceOf } from './rivals.ts';
@@ -7,18 +8,28 @@ export type OwnerOf = (one: Manifest) => Manifest | undefined;
 
 /** Gives the ApplicationSet that makes an object, else the Application, Kustomization or HelmRelease that deploys it. */
 export function ownersAmong(manifests: readonly Manifest[]): OwnerOf {
-  const known = new Map<string, Manifest>();
+  const known = new Map<string, Manifest[]>();
   for (const one of manifests) {
     if (!one.deploys && !one.installs) continue;
     const labels = [labelOf(one), ...deploymentsOf(one).map(({ owner }) => owner.label)];
     // two folders may have a set of one name
-    for (const name of [...labels, `${one.file}\0${labelOf(one)}`]) if (!known.has(name)) known.set(name, one);
+    for (const name of new Set([...labels, `${one.file}\0${labelOf(one)}`])) {
+      const namesakes = known.get(name) ?? [];
+      namesakes.push(one);
+      known.set(name, namesakes);
+    }
   }
-  return ({ file, madeBy, owner }) =>
-    madeBy === undefined
-      ? // `Application x (apps/web)` is one of several that a list makes
-        known.get(owner?.label.replace(/ \(.*\)$/, '') ?? '')
-      : known.get(`${file}\0${madeBy}`);
+  return ({ file, madeBy, owner }) => {
+    // `Application x (apps/web)` is one of several that a list makes
+    const name = madeBy === undefined ? (owner?.label.replace(/ \(.*\)$/, '') ?? '') : `${file}\0${madeBy}`;
+    const namesakes = known.get(name) ?? [];
+    // each cluster may have an owner of that name
+    return namesakes.length > 1 ? (namesakes.find((one) => reads(one, file)) ?? namesakes[0]) : namesakes[0];
+  };
+}
+
+function reads(owner: Manifest, file: string): boolean {
+  return deploymentsOf(owner).some(({ path }) => `/${file}`.includes(normalize(`/${path}/`)));
 }
 
 /** The owners of objects, step by step up. What has none stays itself. It ends with the first of all, or where the steps lead to one manifest. */

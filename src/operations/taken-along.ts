@@ -1,6 +1,6 @@
 import { belowAmong } from '../duplicates/below.ts';
 import { labelOf, syncedBy } from '../duplicates/deployments.ts';
-import { hasPlainName } from '../duplicates/identity.ts';
+import { clusterNameOf, hasPlainName } from '../duplicates/identity.ts';
 import { isManaged } from '../duplicates/managed.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { placeIn, prunedOf, takenFrom, WITH_ITS_SET, withNamespaces, type Pruned } from '../duplicates/prune.ts';
@@ -49,7 +49,7 @@ export async function withOwners(
       all.set(one, pruned);
     }
   }
-  const rows = Map.groupBy(all.values(), rowOf);
+  const rows = Map.groupBy(onceInCluster([...all.values()]), rowOf);
   return withNamespaces([...rows.values()].flatMap((same) => same.slice(0, 1))).toSorted(
     (a, b) => rankOf(a) - rankOf(b),
   );
@@ -106,6 +106,14 @@ function insideAmong(manifests: readonly Manifest[]): (holder: Manifest) => read
 function isDefinedBy({ name }: Manifest, { kind, group }: Manifest): boolean {
   const word = kind.toLowerCase();
   return [word, `${word}s`, `${word}es`, word.replace(/y$/, 'ies')].some((plural) => name === `${plural}.${group}`);
+}
+
+/** A list that nobody uses also leads to an object, and to no cluster. That is no second deletion. */
+function onceInCluster(all: readonly Pruned[]): Pruned[] {
+  const keyOf = ({ manifest: { file, ordinal, namespace, name }, guard }: Pruned): string =>
+    [file, ordinal, namespace, name, guard].join('\0');
+  const placed = new Set(all.filter(({ manifest }) => clusterNameOf(manifest) !== '').map(keyOf));
+  return all.filter((one) => clusterNameOf(one.manifest) !== '' || !placed.has(keyOf(one)));
 }
 
 /** One object may be reached in two ways. Files that nobody deploys may be for different clusters. */

@@ -83,3 +83,32 @@ describe('what a set may not make', () => {
     expect(await certain(files)).toEqual(expected);
   });
 });
+
+it('an unused list above an owner makes no second deletion', async () => {
+  const around = {
+    'clusters/staging/infra.yaml': flux('infra', './infra/staging'),
+    'infra/staging/kustomization.yaml': 'resources: [../common/db]\n',
+    'infra/common/kustomization.yaml': 'resources: [db]\n',
+    'infra/common/db/kustomization.yaml': 'resources: [ks.yaml]\n',
+    'infra/common/db/ks.yaml': flux('db', './db'),
+    'db/settings.yaml': settings,
+  };
+  expect((await changeOf({ ...around, 'db/claim.yaml': claim }, around)).changes?.pruned).toHaveLength(1);
+});
+
+it('two clusters whose roots have one name are told apart, also where one has two ways to begin', async () => {
+  const roots = { 'cloud/bootstrap': 'cloud/apps', 'local/bootstrap': 'local/root', 'local/small': 'local/root-small' };
+  const files = Object.entries(roots).flatMap(([folder, path]): [string, string][] => [
+    [`clusters/${folder}/root.yaml`, application('root', `clusters/${path}`)],
+    [`clusters/${folder}/kustomization.yaml`, 'resources: [root.yaml]\n'],
+  ]);
+  const { duplicates } = await reportOf({
+    ...Object.fromEntries(files),
+    'clusters/local/root/apps.yaml': application('apps', 'clusters/local/apps'),
+    'clusters/local/root-small/apps.yaml': application('apps', 'clusters/local/apps'),
+    'clusters/cloud/apps/web.yaml': application('web', 'web'),
+    'clusters/local/apps/web.yaml': application('web', 'web'),
+    'web/settings.yaml': settings,
+  });
+  expect(duplicates.find(({ name, kind }) => `${kind} ${name}` === 'Application web')?.certainty).toBe('possible');
+});
