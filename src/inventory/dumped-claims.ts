@@ -1,5 +1,7 @@
+import type { Situation } from '../model/action.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
+import { choicesIn } from './choices.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
 import { readManifests } from './manifests.ts';
@@ -62,13 +64,13 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
 }
 
 /**
- * The PersistentVolumes in the manifests at `path` that are for claims of the namespace, whatever their phase.
+ * The PersistentVolumes in the manifests at `path` that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
  * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
  */
 export async function dumpedVolumesOf(
   { namespace, manifests }: { readonly namespace?: string | undefined; readonly manifests?: string | undefined },
   world: ReadWorld,
-  baseDir: string,
+  { baseDir, choices }: Pick<Situation, 'baseDir' | 'choices'>,
 ): Promise<PvFacts[]> {
   if (namespace === undefined || manifests === undefined) return [];
   const files = await readManifests(world, manifests, baseDir).catch((error: unknown) => {
@@ -79,8 +81,9 @@ export async function dumpedVolumesOf(
   const named = new Set(
     dumpedClaimsIn(objects, namespace).flatMap((one) => (one.namespace === namespace ? one.volume : [])),
   );
+  const chosen = new Set(Object.values(choicesIn(namespace, choices)));
   return objects
     .filter(({ kind }) => kind === 'PersistentVolume')
     .map(pvFactsOf)
-    .filter(({ name, claim }) => claim?.namespace === namespace || named.has(name));
+    .filter(({ name, claim }) => claim?.namespace === namespace || named.has(name) || chosen.has(name));
 }

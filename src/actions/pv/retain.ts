@@ -114,7 +114,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   return {
     loose: there.size > 0 ? 0 : disks.length,
     snapshots: isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace) : [],
-    dumped: isAllGone ? (await dumpedVolumesOf(given, world, situation.baseDir)).length : 0,
+    dumped: isAllGone ? (await dumpedVolumesOf(given, world, situation)).length : 0,
     volumes: again ? volumes.filter(({ name }) => again.has(name)) : volumes,
     missing: (only ? [] : (given.names ?? [])).filter((name) => !there.has(name)),
     again: only !== undefined,

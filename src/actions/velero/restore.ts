@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { textAt } from '../../inventory/fields.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
@@ -18,7 +19,7 @@ import { outcomeOf, outlived } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
 import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
 import { alreadyThere, hasNoData } from './already-there.ts';
-import { hollowAmong, refusalBeside, type Survivor, survivorsOf, withoutDisks } from './survivors.ts';
+import { dyingWith, hollowAmong, refusalBeside, type Survivor, survivorsOf, withoutDisks } from './survivors.ts';
 import {
   backupsIn,
   type BackupFacts,
@@ -213,6 +214,15 @@ function expectedClaims({ expect }: Input): string[] {
   return expect.flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? [name] : []));
 }
 
+/** Volumes of before the disaster that the step is about. Which claims a selector takes, only the expected ones tell. */
+function oldSurvivors(given: Input, { survivors }: Seen, { impactAt }: Situation): Survivor[] {
+  const selected = given.selector === undefined ? [] : expectedClaims(given);
+  return survivors.filter(
+    ({ claim, createdAt }) =>
+      !isMadeAfter(createdAt, impactAt) && (selected.length === 0 || selected.includes(claim?.name ?? '')),
+  );
+}
+
 function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const given = { ...written, backup: situation.backup ?? written.backup };
   const missing = expectedClaims(given).filter((name) => seen.missing.includes(`PersistentVolumeClaim ${name}`));
@@ -221,7 +231,8 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
     uselessBackup(given, seen, situation) ??
     againstChoice(given, seen.claims, missing, situation);
   const found = refused ?? withUnusedBackup(planned(given, seen, situation), seen, situation);
-  const lost = isNeeded(found, seen, expectedClaims(given)) ? lostText(given, seen, situation) : undefined;
+  const isSaved = namespaceStateOf(seen.place).terminating && oldSurvivors(given, seen, situation).length > 0;
+  const lost = !isSaved && isNeeded(found, seen, expectedClaims(given)) ? lostText(given, seen, situation) : undefined;
   return { ...found, ...(lost !== undefined && { lost }) };
 }
 
@@ -272,6 +283,8 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const { terminating, heldBy } = namespaceStateOf(seen.place);
   // Velero would fail each object
   if (terminating) {
+    const dying = dyingWith(given.namespace, oldSurvivors(given, seen, situation));
+    if (dying) return dying;
     const because = `waits for the old namespace ${given.namespace} to be gone${heldBy === '' ? '' : `: ${heldBy}`}`;
     return { effect: 'changes', items: [{ key: `Namespace ${given.namespace}`, changes: [], ready: 0, because }] };
   }

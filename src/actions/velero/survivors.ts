@@ -86,6 +86,17 @@ function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
   };
 }
 
+/** Blocked where old volumes go with a namespace that is being deleted. To wait for that would lose what no backup has. */
+export function dyingWith(namespace: string, survivors: readonly PvFacts[]): Planned | undefined {
+  const names = survivors.flatMap(({ name, policy }) => (policy === 'Retain' ? [] : name));
+  if (names.length === 0) return undefined;
+  return {
+    effect: 'blocked',
+    because: `namespace ${namespace} is being deleted, and takes along ${counted(names.length, 'volume')} with newer data than any backup`,
+    next: [`keep the disks NOW, before anybody removes a finalizer: ${retainLine(...names)}`],
+  };
+}
+
 /** Of the volumes that are no survivors, those whose disk is gone and whose object nobody will remove. */
 export async function hollowAmong(
   volumes: readonly PvFacts[],

@@ -140,6 +140,14 @@ describe('pv/retain', () => {
     expect(planned.effect).toBe(effect);
   });
 
+  it('a dumped volume that names no claim counts once a person has chosen it', async () => {
+    const files = [{ path: '/m/pv.json', text: JSON.stringify(pvObject({ claim: undefined, phase: 'Available' })) }];
+    const plan = (choices: Record<string, string>) =>
+      planIn(pvRetain, { ...shop, manifests: '/m' }, { files, noCloud: true }, { choices });
+    expect((await plan({})).effect).toBe('blocked');
+    expect((await plan({ 'shop/data': 'pv-0' })).effect).toBe('satisfied');
+  });
+
   it('does not wait for manifests that cannot be read', async () => {
     const still = { objects: [pvObject({ policy: 'Delete' })], files: [{ path: '/m/a.yaml', text: '{' }] };
     expect(changesIn(await planIn(pvRetain, { ...shop, manifests: '/m' }, still))).toHaveLength(1);

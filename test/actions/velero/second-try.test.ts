@@ -114,3 +114,18 @@ describe('a PersistentVolume whose disk is gone', () => {
     expect((await plan(pvObject(other))).effect).toBe('changes');
   });
 });
+
+it.each([
+  ['Delete', 'blocked'],
+  ['Retain', 'changes'],
+])('a namespace is stuck in its deletion, and its volume with policy %s still has all data', async (policy, effect) => {
+  const ending = { ...namespaceObject(), metadata: { name: 'shop', deletionTimestamp: '2026-11-20T10:01:00Z' } };
+  const planned = await planIn(
+    veleroRestore,
+    { namespace: 'shop', volumes: 'restore-data', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] },
+    { objects: [...around, ending, pvObject({ phase: 'Bound', policy })], volumes: [ec2Volume()] },
+    situation,
+  );
+  expect(planned.effect).toBe(effect);
+  expect(planned).not.toHaveProperty('lost');
+});
