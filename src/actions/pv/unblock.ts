@@ -159,8 +159,10 @@ export function unblockLines(
   // the other lines would offer a volume that the person has just decided against
   if (claim.chosen?.startsWith('snap-') && !candidates.some((one) => isNamed(one, claim.chosen)))
     return [
-      `see whether it is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
-      'only a step with ebs/restore makes a disk of it: namespace-deleted and cluster-lost have one',
+      `see whether ${claim.chosen} is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
+      `if its tags name an earlier name of this claim, make a disk of it: ${commandLine(['aws', 'ec2', 'create-volume', '--snapshot-id', claim.chosen, '--availability-zone', 'ZONE'])}`,
+      `then name that disk: --choose ${claim.namespace}/${claim.name}=VOLUME`,
+      'only a step with ebs/restore makes a disk by itself: namespace-deleted and cluster-lost have one',
     ];
   const lines = first.next ?? NEXT[first.code](match);
   const deletes = lines.some((line) => MAY_DELETE.test(line));

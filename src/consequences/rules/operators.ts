@@ -43,7 +43,7 @@ export const operators: ConsequenceRule = {
     if (volumes.length + named.length > 0)
       return asked(
         [...volumes, ...named],
-        (names) => `the operator of ${name} has ${names}: what it does to them is not known here`,
+        (names) => `the operator of ${name} may have ${names}: what it does to them is not known here`,
       );
     if ((!was && !isOrder) || HARMLESS.test(groupOf(thing.object.apiVersion))) return [];
     const near = claimsNear(thing, view).filter(
