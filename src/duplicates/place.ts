@@ -43,7 +43,7 @@ export interface Placement {
   readonly idle: readonly Deployment[];
   /** What a deployment would read of these files; undefined where its folder is not among them. */
   readonly builtBy: (deployment: Deployment) => readonly Manifest[] | undefined;
-  /** Whether kustomize would refuse to build that of these files. */
+  /** Whether kustomize would fail if a deployment read these files. */
   readonly refuses: (by: Manifest, deployment: Deployment) => boolean;
   /** Which lists bring an object to its owner more than once (taken-up.ts). */
   readonly whyTwice: (one: Manifest) => string | undefined;

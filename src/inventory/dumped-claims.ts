@@ -64,7 +64,7 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
 }
 
 /**
- * The PersistentVolumes in the manifests at `path` that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
+ * The PersistentVolumes in the manifests that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
  * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
  */
 export async function dumpedVolumesOf(

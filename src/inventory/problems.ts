@@ -43,7 +43,7 @@ export function problemsOf(question: Question): Problem[] {
     ...pvProblems(own, question.sharers).filter(({ code }) => !isGone || code !== 'terminating'),
     ...cloud,
     ...claimProblems(own.pv, question.claim),
-    ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live)),
+    ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
     ...zoneProblems(own, question.survey),
     ...attachmentProblems(own, question.survey),
     ...liveProblems(own, question),

@@ -34,7 +34,7 @@ const input = z
       .string()
       .min(1)
       .optional()
-      .describe('With namespace: it is no fault if none is left, where a dump among these manifests names one'),
+      .describe('With namespace: if the cluster has no volume of it and these manifests have one, the step goes on'),
     ifAny: z.boolean().optional().describe('It is no fault if there is none, as on a new cluster'),
   })
   .refine(

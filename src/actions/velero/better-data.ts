@@ -19,7 +19,7 @@ export interface Better {
   readonly disks: readonly Stray[];
   /** Of old disks, and not by a backup that this Velero knows. */
   readonly snapshots: readonly CloudSnapshot[];
-  /** Any own data is better than that of these. */
+  /** Backups that have the data of another cluster. */
   readonly foreign: ForeignBackups;
 }
 

@@ -92,7 +92,7 @@ export function dyingWith(namespace: string, survivors: readonly PvFacts[]): Pla
   if (names.length === 0) return undefined;
   return {
     effect: 'blocked',
-    because: `namespace ${namespace} is being deleted, and takes along ${counted(names.length, 'volume')} with newer data than any backup`,
+    because: `namespace ${namespace} is being deleted, and takes along ${counted(names.length, 'volume')} that may have newer data than any backup`,
     next: [`keep the disks NOW, before anybody removes a finalizer: ${retainLine(...names)}`],
   };
 }

@@ -227,3 +227,23 @@ it.each([
   expect(planned.effect).toBe(effect);
   expect(JSON.stringify(planned).includes('its manifest says rbd.csi.ceph.com/restored')).toBe(effect === 'blocked');
 });
+
+it.each([
+  ['long before', '2026-01-01T00:00:00Z', true],
+  ['since', AFTER, false],
+])(
+  'a volume was restored %s the disaster, and its manifest names another disk',
+  async (_, creationTimestamp, isAsked) => {
+    const volume = rbd({ handle: 'image-0' });
+    const labels = { 'velero.io/backup-name': 'nightly' };
+    const objects = [...around, { ...volume, metadata: { ...volume.metadata, labels, creationTimestamp } }];
+    const files = [{ path: '/m/pv.json', text: JSON.stringify(rbd({ handle: 'other', phase: 'Bound' })) }];
+    const planned = await planIn(
+      pvRebind,
+      { ...input, manifests: '/m' },
+      { objects, files, noCloud: true },
+      { impactAt },
+    );
+    expect(JSON.stringify(planned).includes('its manifest says')).toBe(isAsked);
+  },
+);
