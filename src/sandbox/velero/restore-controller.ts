@@ -130,7 +130,7 @@ class Restorer {
     const draft = renewed(object, restore, nameOf(stored.backup));
     try {
       await this.#ensureNamespace(draft.metadata.namespace);
-      const wanted = await this.#written(draft, served, volumes);
+      const wanted = await this.#written(draft, served, restore, volumes);
       if (wanted) await this.#create(wanted, served, restore, results.warnings);
     } catch (error) {
       results.errors.push(`error restoring ${served.resource.resource}/${keyOf(draft)}: ${messageOf(error)}`);
@@ -140,9 +140,10 @@ class Restorer {
   async #written(
     draft: KubeObject,
     { kind }: ServedResource,
+    { spec }: Restore,
     volumes: RestoredVolumes,
   ): Promise<KubeObject | undefined> {
-    if (kind === 'PersistentVolume') return volumes.prepare(draft);
+    if (kind === 'PersistentVolume') return volumes.prepare(draft, spec.namespaceMapping);
     return kind === 'PersistentVolumeClaim' ? volumes.claim(draft) : draft;
   }
 

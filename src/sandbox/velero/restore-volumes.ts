@@ -26,8 +26,11 @@ export class RestoredVolumes {
     this.#stored = stored;
   }
 
-  /** The object to create; undefined where the volume is left to be provisioned. Throws when it waited in vain. */
-  async prepare(volume: KubeObject): Promise<KubeObject | undefined> {
+  /**
+   * The object to create; undefined where the volume is left to be provisioned. Throws when it waited in vain. A volume that is there
+   * gets a second disk only where its claim goes to another namespace (velero: pkg/restore, `shouldRenamePV`).
+   */
+  async prepare(volume: KubeObject, mapping: Readonly<Record<string, string>> = {}): Promise<KubeObject | undefined> {
     const name = volume.metadata.name ?? '';
     const fate = fateOf(volume, this.#stored);
     if (fate === 'new') {
@@ -39,8 +42,10 @@ export class RestoredVolumes {
     const taken = this.#stored.snapshots[name];
     if (!taken) return { ...volume, spec };
     await this.#waitFor(name);
+    const isThere = await this.#exists(name);
+    if (isThere && mapping[spec.claimRef?.namespace ?? ''] === undefined) return { ...volume, spec };
     const disk = await this.#context.snapshotter.restore(taken.snapshotId, taken.zone, tagsOf(volume));
-    const renamed = (await this.#exists(name)) ? `velero-clone-${disk.id}` : name;
+    const renamed = isThere ? `velero-clone-${disk.id}` : name;
     this.#made.set(name, renamed);
     return {
       ...volume,
