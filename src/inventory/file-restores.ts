@@ -1,4 +1,5 @@
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { isLabelOf } from './backup-label.ts';
 import type { ClaimFacts } from './claim.ts';
 import { textAt } from './fields.ts';
 
@@ -58,20 +59,28 @@ function memberClaimOf(object: KubeObject): string | undefined {
     : `${namespace}/${volume}-${pod}`;
 }
 
-/** When the backup of each restore ended, by the name of the restore: until then it took in what was there. */
-export async function backupTimesIn(kube: KubeReader): Promise<ReadonlyMap<string, string>> {
+/** When a backup ended, by the name of a Restore or by the backup label of what it has made: until then it took in what was there. Undefined where nothing tells it. */
+export type BackupTimes = (restore: string | undefined, label: string | undefined) => string | undefined;
+
+/** The Restore names its backup. People delete a Restore to try again: then the label of the claim does. */
+export async function backupTimesIn(kube: KubeReader): Promise<BackupTimes> {
   const factsIn = async <T>(kind: string, of: (object: KubeObject) => T): Promise<readonly T[]> =>
     (await kube.resource(VELERO, kind)) === undefined ? [] : kube.facts(VELERO, kind, {}, of);
   const [restores, backups] = await Promise.all([
     factsIn('Restore', (one) => [one.metadata.name, textAt(one, 'spec', 'backupName') ?? ''] as const),
     factsIn('Backup', (one) => [one.metadata.name, endOf(one)] as const),
   ]);
-  const ended = new Map(backups);
-  return new Map(restores.map(([restore, backup]) => [restore, ended.get(backup) ?? '']));
+  const [ended, used] = [new Map(backups), new Map(restores)];
+  return (restore, label) => {
+    const named = used.get(restore ?? '');
+    // a step gives its second try the name of the first, and the label may then be that of the first
+    const isNamed = named !== undefined && (label === undefined || isLabelOf(named, label));
+    return ended.get((isNamed ? named : label) ?? '');
+  };
 }
 
-function endOf(backup: KubeObject): string {
-  return textAt(backup, 'status', 'completionTimestamp') ?? textAt(backup, 'status', 'startTimestamp') ?? '';
+function endOf(backup: KubeObject): string | undefined {
+  return textAt(backup, 'status', 'completionTimestamp') ?? textAt(backup, 'status', 'startTimestamp');
 }
 
 type Claim = Pick<ClaimFacts, 'namespace' | 'name' | 'uid' | 'restoredBy'>;

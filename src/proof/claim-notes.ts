@@ -5,7 +5,7 @@ import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import { diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
+import { backupEndOf, diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
 
 /** What to know of claims that are as they should be: nothing here keeps a run from being called recovered. */
@@ -77,11 +77,10 @@ function oldCopyNote(claim: string, { id, createTime }: CloudVolume, { sources }
 /** How old the data is on volumes that somebody has made from snapshots or backups since the disaster. */
 function asOf(claims: readonly ClaimFacts[], at: Indexed): string {
   const times = claims.flatMap((claim) => {
-    const { volumeName, restoredBy = '' } = claim;
-    const pv = at.pvs.get(volumeName ?? '');
+    const pv = at.pvs.get(claim.volumeName ?? '');
     const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle ?? '') ?? '');
     if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at) || (pv && isOnOwnFolder(claim, pv, at))) return [];
-    const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, at.backups.get(restoredBy)];
+    const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, backupEndOf(claim, at)];
     return ended ? [{ time: ended, what: 'backup' }] : taken === undefined ? [] : [{ time: taken, what: 'snapshot' }];
   });
   const [oldest] = times.map(({ time }) => time).toSorted();

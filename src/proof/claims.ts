@@ -6,7 +6,8 @@ import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
-import { diskOf, type Ground, type Indexed, indexOf, isSince, isOnOwnFolder, isYoung } from './ground.ts';
+import { retainLine } from '../model/retain-line.ts';
+import { backupEndOf, diskOf, type Ground, type Indexed, indexOf, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -258,14 +259,15 @@ function astrayOf(pv: PvFacts, { id, zone }: CloudVolume, { zones, hasOldLabels 
  * A backup that ended after the disaster may hold what was left, or made anew. An expired one tells no time any more. None has what was
  * written last: where the old volume is there, it is the better one.
  */
-function restoredFinding({ namespace, name, restoredBy }: ClaimFacts, at: Indexed): Finding {
+function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
+  const { namespace, name, restoredBy } = claim;
   const own = at.waiting.get(name);
   if (own && !at.chosen.has(`${namespace}/${name}`)) {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
     return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
   }
   if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
-  const ended = at.backups.get(restoredBy) ?? '';
+  const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {
     const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
     return { state: 'unseen', text: unknown };
@@ -301,9 +303,11 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
     const text = `${pv.name} of claim ${name} is new, and is a folder of ${pv.node === undefined ? 'a node' : `node ${pv.node}`}. Nobody has looked whether the data is in it. If it is: --choose ${name}=${pv.name}`;
     return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
   }
-  if (isPointed && !isProvisioned(pv) && (!at.byHand.has(pv.name) || at.chosen.has(name)))
-    return { state: 'ok', text: OLD };
-  const text = `${pv.name} of claim ${name} was made at ${createdAt || 'an unknown time'}, and may be new and empty. No cloud was asked about its disk`;
+  // it also marks a claim that waited until its own volume was made again
+  const isOwn = (isPointed || at.dumped.get(claim.name) === diskOf(pv)) && !at.byHand.has(pv.name);
+  if (!isProvisioned(pv) && (isOwn || at.chosen.has(name))) return { state: 'ok', text: OLD };
+  const choose = isProvisioned(pv) ? '' : `. If it has the data: --choose ${name}=${pv.name}`;
+  const text = `${pv.name} of claim ${name} was made at ${createdAt || 'an unknown time'}, and may be new and empty. No cloud was asked about its disk${choose}`;
   return { state: 'unseen', text };
 }
 
@@ -326,7 +330,7 @@ function stillReserved(claims: readonly ClaimFacts[], { namespace, pvs }: Indexe
     .filter(({ phase, claim }) => phase === 'Available' && claim?.namespace === namespace && bound.has(claim.name))
     .map(({ name, claim, policy }) => ({
       state: 'bad',
-      text: `${name} is still reserved for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. If that claim is made again, it writes to this one. Delete the PersistentVolume: ${policy === 'Retain' ? 'its disk stays' : 'give it policy Retain first, so that its disk stays'}`,
+      text: `${name} is still reserved for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. If that claim is made again, it writes to this one. Delete the PersistentVolume; its disk stays: ${policy === 'Retain' ? '' : `${retainLine(name)} && `}kubectl delete pv ${name}`,
       look: `kubectl describe pv ${name}`,
     }));
 }

@@ -1,6 +1,7 @@
+import { backupLabelOf } from '../inventory/backup-label.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import type { Source } from '../inventory/copies.ts';
-import { type FileRestore, isFilled } from '../inventory/file-restores.ts';
+import { type BackupTimes, type FileRestore, isFilled } from '../inventory/file-restores.ts';
 import { isMadeAfter, isReleasedSince, LATELY } from '../inventory/lately.ts';
 import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf, isFolder } from '../inventory/volume-handle.ts';
@@ -42,8 +43,7 @@ export interface Ground {
   readonly mounted: ReadonlySet<string>;
   /** Files that Velero has put into volumes. */
   readonly files: readonly FileRestore[];
-  /** When the backup of each restore of Velero ended. */
-  readonly backups: ReadonlyMap<string, string>;
+  readonly backups: BackupTimes;
   /** Ids of disks that are copies of empty ones. */
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk that was made from a snapshot. */
@@ -155,4 +155,9 @@ function isWaiting(pv: PvFacts, when: Pick<Indexed, 'disks' | 'since' | 'now'>):
 
 export function isSince(time: string, { since }: Pick<Indexed, 'since'>): boolean {
   return isMadeAfter(time, since);
+}
+
+/** When the backup ended whose data a restored claim has. Undefined where nothing tells it. */
+export function backupEndOf(claim: ClaimFacts, { backups, pvs, since }: Indexed): string | undefined {
+  return backups(claim.restoredBy, backupLabelOf(claim, pvs.get(claim.volumeName ?? ''), since));
 }

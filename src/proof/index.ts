@@ -5,6 +5,7 @@ import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
 import { isMadeAfter } from '../inventory/lately.ts';
 import { OLD_ZONE_KEY, type PvFacts, pvFactsOf, ZONE_KEY } from '../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../inventory/strays.ts';
+import { successorsOf } from '../inventory/successors.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { podFactsOf } from '../inventory/workloads.ts';
 import { counted } from '../model/counted.ts';
@@ -23,7 +24,6 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
-import { successorsOf } from './successors.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
 import {
@@ -176,7 +176,7 @@ async function claimsIn(
     hasOldLabels: nodes.some(({ isOld }) => isOld),
     mounted: new Set(pods.flatMap((pod) => pod.claims)),
     files: isRestored ? await fileRestoresIn(kube) : [],
-    backups: isRestored ? await backupTimesIn(kube) : new Map(),
+    backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     sources,
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
@@ -185,7 +185,7 @@ async function claimsIn(
       entered.filter(({ name }) => !said.volumes.includes(name)),
       began,
     ),
-    successors: await successorsOf(cloud ? entered : [], world.cloud, since),
+    successors: await successorsOf(cloud ? entered.map(diskOf).filter(isEbsId) : [], world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     lost: endpoint === 'cluster' ? (cluster?.lost ?? []) : [],
     dumped: new Map(

@@ -157,7 +157,7 @@ describe('the last look', () => {
     [
       'a new volume of which nobody asked a cloud',
       { objects: [boundByKubernetes, young], noCloud: true },
-      `unseen: pv-0 of claim shop/data-db-0 was made at ${AFTER}, and may be new and empty. No cloud was asked about its disk`,
+      `unseen: pv-0 of claim shop/data-db-0 was made at ${AFTER}, and may be new and empty. No cloud was asked about its disk. If it has the data: --choose shop/data-db-0=pv-0`,
     ],
   ])('names %s', async (_, world, says) => {
     expect(wrongIn(await look(world))[0]).toBe(says);

@@ -70,3 +70,26 @@ export function blockedByLife(used: readonly HeldDisk[], situation: Situation): 
     guards: [guard],
   };
 }
+
+/** `off` are the machines that hold disks, and are off. */
+export function blockedByMachine(held: readonly HeldDisk[], off: readonly string[], survey: Survey): Planned {
+  // a step with ebs/detach before this one ends that
+  const mayEnd = held.every(({ id, instance }) => off.includes(instance) && !survey.cloud?.unclear?.includes(id));
+  // a machine that may run is named first
+  const first = held.find(({ instance }) => !off.includes(instance)) ?? held[0];
+  const { id = '', instance = '' } = first ?? {};
+  const more = held.length > 1 ? ` (and ${held.length - 1} more)` : '';
+  const detach = `aws ec2 detach-volume --volume-id ${id}`;
+  const isOff = off.includes(instance);
+  return {
+    effect: 'blocked',
+    because: isOff
+      ? `${id} is attached to ${instance}, which is off, and no node of this cluster${more}`
+      : `${id} is in use by ${instance}, which is no node of this cluster${more}: it may belong to a cluster that is well`,
+    next: [
+      `see whose machine it is: aws ec2 describe-instances --instance-ids ${instance}`,
+      `if that machine is of the lost cluster${isOff ? '' : ', stop it first: it may write to the disk. Then'}: ${detach}`,
+    ],
+    ...(!mayEnd && { lasting: true }),
+  };
+}

@@ -22,7 +22,15 @@ import { otherDisks, showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
 import { barestOf, earlierIn, type Bare, dumpedIn, volumeIn, staleDump } from './bare-disks.ts';
-import { blockedByLife, heldElsewhere, type HeldDisk, machinesOff, usedByLost } from './living-cluster.ts';
+import {
+  blockedByLife,
+  blockedByMachine,
+  heldElsewhere,
+  type HeldDisk,
+  machinesOff,
+  usedByLost,
+} from './living-cluster.ts';
+import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import { isWhole, SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from './wanted-claims.ts';
 
 interface Seen {
@@ -43,6 +51,8 @@ interface Seen {
   readonly used: readonly HeldDisk[];
   /** Machines that hold disks, and are off. */
   readonly off: readonly string[];
+  /** By the id of a disk: a copy that may have replaced it. */
+  readonly replacements: ReadonlyMap<string, string>;
   /** The dumped volumes, by the name of their claim in this namespace. */
   readonly earlier: ReadonlyMap<string, KubeObject>;
 }
@@ -105,6 +115,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
     earlier: earlierIn(dumped, claims, given.namespace),
+    replacements: await replacementsIn(
+      seen,
+      { known: pvs, dumped: dumped.map(pvFactsOf) },
+      world.cloud,
+      situation.impactAt,
+    ),
     off: await machinesOff(seen, world),
     over: pvs.filter((pv) => isDisk(pv) && dumped.some((one) => pvFactsOf(one).handle === pv.handle)),
   };
@@ -144,11 +160,12 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const foreign = foreignDisks(found, seen);
   if (foreign.length > 0) return blockedBy(foreign, given);
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
-  if (held.length > 0) return blockedByMachine(held, seen);
+  if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
   if (found.length === 0)
     return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume` };
-  const lives = blockedByLife(seen.used, situation);
-  if (lives) return lives;
+  const disks = found.map(({ match, bare }) => ({ claim: match.claim, disk: bare.disk?.id }));
+  const doubt = blockedByLife(seen.used, situation) ?? askAboutCopy(disks, seen.replacements);
+  if (doubt) return doubt;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
   if (unsaid.length > 0)
@@ -303,28 +320,6 @@ function askWhich({ claim }: Match, names: readonly string[], { dumped }: Seen):
     because: `${names.length} volumes could be that of ${of}: ${names.join(', ')}`,
     next: names.map((name) => `if ${name}${stateOf(name)} is right: --choose ${of}=${name}`),
     lasting: true,
-  };
-}
-
-function blockedByMachine(held: readonly HeldDisk[], { off, survey }: Seen): Planned {
-  // a step with ebs/detach before this one ends that
-  const mayEnd = held.every(({ id, instance }) => off.includes(instance) && !survey.cloud?.unclear?.includes(id));
-  // a machine that may run is named first
-  const first = held.find(({ instance }) => !off.includes(instance)) ?? held[0];
-  const { id = '', instance = '' } = first ?? {};
-  const more = held.length > 1 ? ` (and ${held.length - 1} more)` : '';
-  const detach = `aws ec2 detach-volume --volume-id ${id}`;
-  const isOff = off.includes(instance);
-  return {
-    effect: 'blocked',
-    because: isOff
-      ? `${id} is attached to ${instance}, which is off, and no node of this cluster${more}`
-      : `${id} is in use by ${instance}, which is no node of this cluster${more}: it may belong to a cluster that is well`,
-    next: [
-      `see whose machine it is: aws ec2 describe-instances --instance-ids ${instance}`,
-      `if that machine is of the lost cluster${isOff ? '' : ', stop it first: it may write to the disk. Then'}: ${detach}`,
-    ],
-    ...(!mayEnd && { lasting: true }),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Candidate, OwnVolume } from '../../inventory/candidate.ts';
 import type { ClaimFacts } from '../../inventory/claim.ts';
-import { isNewer } from '../../inventory/new-volumes.ts';
+import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -71,7 +71,12 @@ function olderOf(
   survey: Survey,
   impactAt: string,
 ): string | undefined {
-  const older = candidates.filter((one) => one !== on && !isNewer(one, { impactAt }) && !isLost(one, survey));
+  // velero/restore has a person remove the PersistentVolume that an earlier try has left, and keep its disk
+  const isLeftOver = ({ pv, cloud }: Candidate): boolean =>
+    !pv && cloud !== undefined && isRestored(cloud, { impactAt });
+  const older = candidates.filter(
+    (one) => one !== on && !isNewer(one, { impactAt }) && !isLost(one, survey) && !isLeftOver(one),
+  );
   if (older.length === 0) return undefined;
   const names = older.map(({ pv, cloud }) => {
     const made = cloud ? `, made at ${cloud.createTime}` : '';

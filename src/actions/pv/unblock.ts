@@ -29,9 +29,11 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   'new-claim': (match) => {
     const { live, own, claim } = match;
     const where = `kubectl -n ${claim.namespace}`;
+    // the claims of a StatefulSet end with the number of their member
+    const stop = `${where} scale ${/-\d+$/.test(claim.name) ? 'statefulset' : 'deployment'} NAME --replicas=0`;
     if (live && isWaiting(live))
       return [
-        `stop what wants the claim, or it is made anew on an empty volume: ${where} scale statefulset NAME --replicas=0`,
+        `stop what wants the claim, or it is made anew on an empty volume: ${stop}`,
         `then delete the claim, on which nothing is: ${where} delete pvc ${claim.name}`,
       ];
     if (live?.volumeName === undefined || live.volumeName === own?.pv.name) return chooseLines(match);
@@ -39,7 +41,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     if (claim.chosen !== undefined)
       return [
         `see what uses the claim, under "Used By": ${where} describe pvc ${claim.name}`,
-        `stop that: ${where} scale statefulset NAME --replicas=0`,
+        `stop that: ${stop}`,
         `once its volume has policy Retain (kubectl get pv ${live.volumeName}), delete the claim, and its data stays: ${where} delete pvc ${claim.name}`,
         'then run this again, with the same --choose',
       ];

@@ -16,7 +16,7 @@ export function alreadyThere(
   if (untouched.length > 0 && inTheWay.length === 0)
     return {
       effect: 'blocked',
-      because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: nothing was brought back`,
+      because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: this step has brought nothing back`,
       next: [
         'if what is on it is right, leave this step out',
         `if the data of a backup is wanted: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
@@ -24,9 +24,22 @@ export function alreadyThere(
     };
   if (inTheWay.length === 0)
     return { effect: 'satisfied', because: `all ${given.expect.length} expected objects are there` };
+  const hollow = claims.flatMap((one) => (hasNoData(one) && one.namesNothing ? one.name : []));
+  // pv/set-aside deletes no claim that names a volume, unless it has seen that volume
+  if (hollow.length > 0)
+    return {
+      effect: 'blocked',
+      because: `claim ${hollow.join(', ')} names a PersistentVolume that is not there, and Velero restores no data into a claim that is there`,
+      next: [`delete the claim, and resume: kubectl -n ${given.namespace} delete pvc ${hollow.join(' ')}`],
+    };
   return {
     effect: 'blocked',
     because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
-    next: [addStepLine('pv/set-aside', `namespace: ${given.namespace}, claims: [${inTheWay.join(', ')}]`, 'asks')],
+    next: [setAsideLine(given.namespace, inTheWay)],
   };
+}
+
+/** Advice to take new, empty claims out of the way of a restore. */
+export function setAsideLine(namespace: string, claims: readonly string[]): string {
+  return addStepLine('pv/set-aside', `namespace: ${namespace}, claims: [${claims.join(', ')}]`, 'asks');
 }

@@ -12,6 +12,7 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
+import { lostText } from './lost.ts';
 import { withoutForeign } from './other-clusters.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
@@ -232,7 +233,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
     againstChoice(given, seen.claims, missing, situation);
   const found = refused ?? withUnusedBackup(planned(given, seen, situation), seen, situation);
   const isSaved = namespaceStateOf(seen.place).terminating && oldSurvivors(given, seen, situation).length > 0;
-  const lost = !isSaved && isNeeded(found, seen, expectedClaims(given)) ? lostText(given, seen, situation) : undefined;
+  const lost = !isSaved && isNeeded(found, seen, expectedClaims(given)) ? lostIn(given, seen, situation) : undefined;
   return { ...found, ...(lost !== undefined && { lost }) };
 }
 
@@ -259,7 +260,7 @@ function isNeeded(
 }
 
 /** Between the backup and the disaster; of the one that was restored from, or that will be. */
-function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | undefined {
+function lostIn(given: Input, seen: Seen, { impactAt }: Situation): string | undefined {
   if (impactAt === undefined || given.volumes !== 'restore-data') return undefined;
   const { backups, restore } = seen;
   const used = restore && textAt(restore, 'spec', 'backupName');
@@ -267,14 +268,9 @@ function lostText(given: Input, seen: Seen, { impactAt }: Situation): string | u
     used === undefined
       ? chooseBackup(backups, wantedIn(given, seen, impactAt), seen.now).backup
       : backups.find(({ name }) => name === used);
-  const gap = Math.round((Date.parse(impactAt) - Date.parse(backup?.startedAt ?? '')) / 60_000) * 60_000;
-  if (!backup || !(gap > 0)) return undefined;
-  const isUntouched = (name: string): boolean => seen.claims.some((one) => one.name === name && one.state === 'older');
-  const [first = `namespace ${given.namespace}`, ...others] = expectedClaims(given).filter((one) => !isUntouched(one));
-  const isMore = claimsIn(backup, seen.copied ?? {}).some((name) => !expectedClaims(given).includes(name));
-  const beside = isMore && expectedClaims(given).length > 0 ? ', and on any other claim that this step restores' : '';
-  const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}${beside}`;
-  return `The last ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backup is ${backup.name}`;
+  if (!backup) return undefined;
+  const [expected, inBackup] = [expectedClaims(given), claimsIn(backup, seen.copied ?? {})];
+  return lostText({ namespace: given.namespace, expected, claims: seen.claims, backup, inBackup, backups }, impactAt);
 }
 
 function planned(given: Input, seen: Seen, situation: Situation): Planned {

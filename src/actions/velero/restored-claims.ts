@@ -1,3 +1,4 @@
+import { backupLabelOf } from '../../inventory/backup-label.ts';
 import { type ClaimFacts, claimFactsOf } from '../../inventory/claim.ts';
 import { type FileRestore, fileRestoresIn, isFilled } from '../../inventory/file-restores.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -18,6 +19,8 @@ export interface RestoredClaim {
   readonly state: 'restored' | 'waiting' | 'empty' | 'gone' | 'older';
   /** The backup out of which Velero has made it, as its label says: at most 63 characters. */
   readonly backup?: string | undefined;
+  /** It names a PersistentVolume that is not there. A restore that fails at a volume still makes its claim, which waits for ever. */
+  readonly namesNothing?: boolean;
   /** Of its volume: the name of the PersistentVolume, its handle, and the snapshot that it was made from. */
   readonly on?: readonly string[];
 }
@@ -41,7 +44,8 @@ export async function restoredClaims(
   const disks = await knownVolumes([...volumes.values()].map(({ pv }) => pv), world); // prettier-ignore
   return claims.map((claim) => ({
     name: claim.name,
-    backup: claim.restoredFrom,
+    backup: backupLabelOf(claim, volumes.get(claim.volumeName ?? '')?.pv, impactAt),
+    namesNothing: claim.volumeName !== undefined && !volumes.has(claim.volumeName),
     on: namesOf(volumes.get(claim.volumeName ?? '')?.pv, disks),
     state: stateOf(claim, volumes.get(claim.volumeName ?? ''), { disks, files, impactAt }),
   }));

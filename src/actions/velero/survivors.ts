@@ -9,7 +9,8 @@ import { isDrctlError } from '../../model/errors.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { isLabelOf } from './backup-label.ts';
+import { setAsideLine } from './already-there.ts';
+import { isLabelOf } from '../../inventory/backup-label.ts';
 
 export interface Survivor extends PvFacts {
   /** EC2 says that its disk was made from a snapshot since the incident start. Velero also makes PersistentVolumes again over old disks. */
@@ -157,7 +158,10 @@ export function survived(
           because: `${which} ${names.length === 1 ? 'was' : 'were'} made after the incident start, and Velero restores no data into a claim that is there`,
           next: [
             'see whether it has the old data: drctl volumes',
-            'if it is new, set it aside in a step before this one: pv/set-aside',
+            `if it is new, ${setAsideLine(
+              survivors[0]?.claim?.namespace ?? '',
+              survivors.flatMap(({ claim }) => claim?.name ?? []),
+            )}`,
           ],
         };
   return { effect: 'blocked', ...said, evidence: [evidence] };

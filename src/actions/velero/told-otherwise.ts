@@ -3,7 +3,7 @@ import { textAt } from '../../inventory/fields.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
-import { isLabelOf } from './backup-label.ts';
+import { isLabelOf } from '../../inventory/backup-label.ts';
 import { forgetLine, hasEnded } from './restore-outcome.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 

@@ -1,15 +1,12 @@
-import { isLooseCopy } from '../inventory/copies.ts';
-import type { PvFacts } from '../inventory/persistent-volume.ts';
-import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { CloudReader } from '../ports/disks.ts';
+import { isLooseCopy } from './copies.ts';
 
-/** By the id of a disk: a copy of it that may have taken its place. */
+/** By the id of a disk: a copy of it that may have taken its place before the disaster. */
 export async function successorsOf(
-  pvs: readonly PvFacts[],
+  ids: readonly string[],
   cloud: CloudReader,
   since: string | undefined,
 ): Promise<ReadonlyMap<string, string>> {
-  const ids = pvs.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []);
   const snapshots = ids.length === 0 ? [] : await cloud.snapshots({ from: ids });
   const diskOf = new Map(snapshots.map(({ id, volumeId }) => [id, volumeId]));
   const copies = diskOf.size === 0 ? [] : await cloud.volumes({ from: [...diskOf.keys()] });

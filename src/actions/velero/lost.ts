@@ -1,0 +1,41 @@
+import { isLabelOf } from '../../inventory/backup-label.ts';
+import { formatDuration } from '../../model/duration.ts';
+import type { RestoredClaim } from './restored-claims.ts';
+import type { BackupFacts } from './survey.ts';
+
+interface Restored {
+  readonly namespace: string;
+  /** Names of the claims that the step expects. */
+  readonly expected: readonly string[];
+  readonly claims: readonly RestoredClaim[];
+  /** The one that the step has restored, or will, and the claims of which it has data. */
+  readonly backup: BackupFacts;
+  readonly inBackup: readonly string[];
+  /** All that Velero knows. */
+  readonly backups: readonly BackupFacts[];
+}
+
+/** What is lost between the backup and the disaster, in one sentence. Undefined where that is less than half a minute. */
+export function lostText(restored: Restored, impactAt: string): string | undefined {
+  const { namespace, expected, claims, inBackup } = restored;
+  const used = backupsOf(restored).toSorted((a, b) => (a.startedAt ?? '').localeCompare(b.startedAt ?? ''));
+  const gap = Math.round((Date.parse(impactAt) - Date.parse(used[0]?.startedAt ?? '')) / 60_000) * 60_000;
+  if (!(gap > 0)) return undefined;
+  const isUntouched = (name: string): boolean => claims.some((one) => one.name === name && one.state === 'older');
+  const [first = `namespace ${namespace}`, ...others] = expected.filter((one) => !isUntouched(one));
+  const isMore = expected.length > 0 && inBackup.some((name) => !expected.includes(name));
+  const beside = isMore ? ', and on any other claim that this step restores' : '';
+  const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}${beside}`;
+  const names = used.map(({ name }) => name).join(' and ');
+  return used.length === 1
+    ? `The last ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backup is ${names}`
+    : `Up to ${formatDuration(gap)} of data before the incident start is lost, on ${what}. The backups are ${names}`;
+}
+
+/** Velero leaves a claim alone that is there. So one that somebody else has restored keeps the data of their backup. */
+function backupsOf({ expected, claims, backup, backups }: Restored): BackupFacts[] {
+  const labels = claims.flatMap((one) => (one.state === 'restored' ? (one.backup ?? []) : []));
+  const had = backups.filter(({ name }) => labels.some((label) => isLabelOf(name, label)));
+  const isAll = had.length > 0 && labels.length >= Math.max(expected.length, claims.length);
+  return isAll || had.includes(backup) ? had : [...had, backup];
+}
