@@ -266,6 +266,12 @@ function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
     return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
   }
+  const bare = at.bare.get(name);
+  // a step has asked about that disk before it restored
+  if (bare !== undefined && !at.chosen.has(`${namespace}/${name}`) && !isRestoredByStep(claim)) {
+    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old disk ${bare} is there, without a PersistentVolume. That one may have newer data. Say which is right: --choose ${namespace}/${name}=${bare}, or --choose ${namespace}/${name}=${claim.volumeName ?? ''}`;
+    return { state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${bare}` };
+  }
   if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
   const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {

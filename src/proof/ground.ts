@@ -44,6 +44,8 @@ export interface Ground {
   /** Files that Velero has put into volumes. */
   readonly files: readonly FileRestore[];
   readonly backups: BackupTimes;
+  /** By the name of a claim: an old disk with its tags, and without a PersistentVolume. */
+  readonly bare: ReadonlyMap<string, string>;
   /** Ids of disks that are copies of empty ones. */
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk that was made from a snapshot. */
@@ -82,6 +84,7 @@ export interface Indexed extends Pick<
   | 'mounted'
   | 'files'
   | 'backups'
+  | 'bare'
   | 'copies'
   | 'sources'
   | 'snapshots'

@@ -177,6 +177,7 @@ async function claimsIn(
     mounted: new Set(pods.flatMap((pod) => pod.claims)),
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
+    bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     sources,
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),

@@ -34,6 +34,19 @@ const FOUND: readonly [string, Story, Outcome['end']][] = [
     story(1, late('a colleague restores without volumes'), late('a colleague restores the older backup')),
     'stopped rightly',
   ],
+  [
+    'a person begins again with another backup, while pods use the claims',
+    { ...story(1, { what: 'the person names the older backup', claim: 0, at: 1 }), hasSet: true, picks: [1] },
+    'data is back',
+  ],
+  [
+    'a colleague restores beside an old disk whose PersistentVolume is gone',
+    {
+      ...story(1, { ...GONE, what: 'released volume is deleted' }, { ...GONE, what: 'a colleague restores one claim' }),
+      policies: ['Retain'],
+    },
+    'stopped rightly',
+  ],
 ];
 
 it.concurrent.each(FOUND)('%s', async (_, told, end) => {

@@ -11,8 +11,15 @@ export const MISHAPS = {
   'namespace is deleted': async (shop) => {
     if (shop.all(RESOURCES.namespaces).some(({ metadata }) => metadata.name === 'shop')) await shop.place.deleteShop();
   },
-  'claim is deleted': (shop, claim) =>
+  'claim is deleted': async (shop, claim) => {
+    if (shop.has(claim)) await shop.place.api.delete(RESOURCES.claims, claim, 'shop');
+    const pod = claim.replace('data-', '');
+    if (shop.all(RESOURCES.pods).some(({ metadata }) => metadata.name === pod))
+      await shop.place.api.delete(RESOURCES.pods, pod, 'shop');
+  },
+  'claim is deleted under its pod': (shop, claim) =>
     shop.has(claim) ? shop.place.api.delete(RESOURCES.claims, claim, 'shop') : undefined,
+  'the StatefulSet is applied': (shop) => shop.makeSet(),
   'claim is made again': (shop, claim) => (shop.has(claim) ? undefined : shop.makeClaim(claim)),
   'free disk is deleted': (shop, claim) => {
     if (shop.has(claim)) return;
@@ -23,9 +30,7 @@ export const MISHAPS = {
       if (textAt(volume, 'status', 'phase') === 'Released' && textAt(volume, 'spec', 'claimRef', 'name') === claim)
         await shop.place.api.delete(RESOURCES.volumes, volume.metadata.name ?? '');
   },
-  'volumes are retained': async (shop) => {
-    for (const { metadata } of shop.all(RESOURCES.volumes)) await shop.setPolicy(metadata.name ?? '', 'Retain');
-  },
+  'volumes are retained': (shop) => shop.retainAll(),
   'newer snapshot is deleted': (shop, claim) => {
     const { cloud } = shop.place.sandbox;
     for (const { id, content } of cloud.snapshots())

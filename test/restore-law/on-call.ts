@@ -10,10 +10,11 @@ import { RESTORES } from '../../src/sandbox/velero/kinds.ts';
 import { type Bench, nextChange } from '../actions/law-bench.ts';
 import type { Shop } from './shop.ts';
 
-const COMMAND = /kubectl (?:-n \S+ )?(patch|delete) (pv|pvc|restores\.velero\.io)((?: [a-z\d][\w.-]*)+)/g;
+const COMMAND = /kubectl (?:-n \S+ )?(patch|delete) (pv|pvc|pod|restores\.velero\.io)((?: [a-z\d][\w.-]*)+)/g;
 const REBIND = 'point the claims back at them (pv/rebind)';
+const KEEP_ALL = 'first keep all disks of shop';
 const SELECT = 'give this step a selector';
-const RESOURCE = { pv: RESOURCES.volumes, pvc: RESOURCES.claims, 'restores.velero.io': RESTORES };
+const RESOURCE = { pv: RESOURCES.volumes, pvc: RESOURCES.claims, pod: RESOURCES.pods, 'restores.velero.io': RESTORES };
 
 /** A person who runs one `velero/restore` step, and types what it prints. They override nothing. */
 export class OnCall {
@@ -44,6 +45,7 @@ export class OnCall {
   choicesIn(planned: Planned): string[] {
     const lines = planned.effect === 'blocked' ? planned.next : [planned.because ?? ''];
     if (lines[0]?.includes(REBIND)) return lines.slice(0, 1);
+    if (lines[0]?.includes(KEEP_ALL)) return [lines.join('\n')];
     return lines.filter((line) =>
       line.includes(SELECT)
         ? this.#only === undefined && this.#withoutDisk().length === 1
@@ -54,8 +56,11 @@ export class OnCall {
 
   /** The answer is what a step that the line adds has said at its end. */
   async type(line: string): Promise<Planned | undefined> {
+    if (line.includes(KEEP_ALL)) await this.#shop.retainAll();
+    if (line.includes('scale statefulset/db --replicas=0'))
+      await this.#shop.place.api.patch(RESOURCES.statefulSets, 'db', 'shop', 'merge', { spec: { replicas: 0 } });
     for (const [, verb, kind = '', names = ''] of line.matchAll(COMMAND)) {
-      const namespace = { pvc: 'shop', 'restores.velero.io': 'velero' }[kind];
+      const namespace = { pvc: 'shop', pod: 'shop', 'restores.velero.io': 'velero' }[kind];
       for (const name of names.trim().split(' '))
         await (verb === 'patch'
           ? this.#shop.setPolicy(name, 'Retain')

@@ -27,12 +27,13 @@ export class Shop {
   readonly backups = { older: '', newer: '' };
   impactAt = '';
 
-  static async open(sandbox: Sandbox, policies: readonly Policy[]): Promise<Shop> {
+  static async open(sandbox: Sandbox, policies: readonly Policy[], hasSet: boolean): Promise<Shop> {
     const shop = new Shop(await VeleroPlace.install(sandbox), policies.length);
     for (const [index, policy] of policies.entries()) {
-      const volume = await shop.makeClaim(`data-${index}`);
+      const volume = await shop.makeClaim(`data-db-${index}`);
       await shop.setPolicy(volume, policy);
     }
+    if (hasSet) await shop.makeSet();
     sandbox.ageVolumes(30);
     for (const [data, age] of [
       ['older', 2],
@@ -51,7 +52,7 @@ export class Shop {
 
   private constructor(place: VeleroPlace, claims: number) {
     this.place = place;
-    this.claims = Array.from({ length: claims }, (_, index) => `data-${index}`);
+    this.claims = Array.from({ length: claims }, (_, index) => `data-db-${index}`);
   }
 
   all({ group, resource }: ResourceName): KubeObject[] {
@@ -78,9 +79,34 @@ spec: {accessModes: [ReadWriteOnce], storageClassName: gp3-now, resources: {requ
     });
   }
 
+  /** It makes each claim again that a new member lacks. */
+  async makeSet(): Promise<void> {
+    await this.place.apply(`
+{apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db, namespace: shop}
+spec:
+  replicas: ${this.claims.length}
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {terminationGracePeriodSeconds: 0, containers: [{name: db, image: 'db:1', volumeMounts: [{name: data, mountPath: /data}]}]}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], storageClassName: gp3-now, resources: {requests: {storage: 4Gi}}}`);
+    await this.settle();
+  }
+
   async setPolicy(volume: string, policy: Policy): Promise<void> {
     const patch: Json = { spec: { persistentVolumeReclaimPolicy: policy } };
     await this.place.api.patch(RESOURCES.volumes, volume, undefined, 'merge', patch);
+  }
+
+  async retainAll(): Promise<void> {
+    for (const { metadata } of this.all(RESOURCES.volumes)) await this.setPolicy(metadata.name ?? '', 'Retain');
   }
 
   /** All disks that are not empty. */
@@ -103,7 +129,7 @@ spec: {accessModes: [ReadWriteOnce], storageClassName: gp3-now, resources: {requ
   /** Until Velero has ended its restores, and no claim or volume has changed for a while. */
   async settle(): Promise<void> {
     const state = (): string =>
-      [RESOURCES.volumes, RESOURCES.claims, RESOURCES.namespaces, RESTORES]
+      [RESOURCES.volumes, RESOURCES.claims, RESOURCES.namespaces, RESOURCES.pods, RESTORES]
         .flatMap((resource) => this.all(resource).map(({ metadata }) => metadata.resourceVersion))
         .join();
     await until('the cluster to rest', async () => {

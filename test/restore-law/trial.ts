@@ -11,6 +11,8 @@ import { type Disk, type Policy, Shop } from './shop.ts';
 export interface Story {
   /** One for each claim. */
   readonly policies: readonly Policy[];
+  /** A StatefulSet uses the claims, and is in the backups. */
+  readonly hasSet?: boolean;
   /** `at`: how often the step has looked by then. With `isLate`, it happens between a look and its Change. */
   readonly mishaps: readonly { what: keyof typeof MISHAPS; claim: number; at: number; isLate?: boolean }[];
   /** Which of several printed lines the person types, in turn. */
@@ -29,9 +31,14 @@ const what = fc.constantFrom(...(Object.keys(MISHAPS) as (keyof typeof MISHAPS)[
 
 export const anyStory: fc.Arbitrary<Story> = fc.record({
   policies: fc.array(fc.constantFrom<Policy>('Delete', 'Delete', 'Retain'), { minLength: 1, maxLength: 2 }),
+  hasSet: fc.boolean(),
   mishaps: fc
     .tuple(
-      fc.record({ what: fc.constantFrom('namespace is deleted', 'claim is deleted'), claim, at: fc.constant(0) }),
+      fc.record({
+        what: fc.constantFrom('namespace is deleted', 'claim is deleted', 'claim is deleted under its pod'),
+        claim,
+        at: fc.constant(0),
+      }),
       fc.array(fc.record({ what, claim, at: fc.nat(2), isLate: fc.boolean() }), { minLength: 1, maxLength: 4 }),
     )
     .map(([disaster, later]) => [disaster, ...later]),
@@ -48,7 +55,7 @@ export async function tell(story: Story): Promise<Outcome> {
     name: 'a story',
     input: {},
     lay: async (sandbox) => {
-      shop = await Shop.open(sandbox, story.policies);
+      shop = await Shop.open(sandbox, story.policies, story.hasSet ?? false);
     },
   });
   try {
@@ -143,7 +150,9 @@ class Trial {
         return disk?.claim === name && ['live', 'since', named ?? disk.data].includes(disk.data);
       }) && better.every((one) => one.data === 'since' || this.#isUsed(one));
     const places = [{ endpoint: 'cluster', namespace: 'shop' }] as const;
-    const findings = await prove({ places, manifests: [], since: shop.impactAt }, this.#bench.world);
+    const all = await prove({ places, manifests: [], since: shop.impactAt }, this.#bench.world);
+    // later steps of a runbook start what was stopped
+    const findings = all.filter(({ text }) => !/^(StatefulSet|Pod) /.test(text));
     this.#log.push(...findings.map(({ state, text }) => `${state}: ${text}`));
     const isOlder = this.#person.expected.some((name) => shop.diskOf(name)?.data === 'older');
     if (isOlder && planned.lost?.includes(shop.backups.older) === false) return 'untrue';

@@ -12,6 +12,7 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
+import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
 import { lostText } from './lost.ts';
 import { withoutForeign } from './other-clusters.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
@@ -98,6 +99,7 @@ interface Seen {
   readonly survivors: readonly Survivor[];
   /** PersistentVolumes of the namespace that stay, though their disks are gone. */
   readonly hollow: readonly PvFacts[];
+  readonly leaving: readonly LeavingClaim[];
   readonly better: Better;
   readonly exposed: Exposed;
   readonly now: number;
@@ -202,6 +204,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
     ),
     survivors,
     hollow: brings ? await hollowAmong(ofNamespace, survivors, world) : [],
+    leaving:
+      brings && !namespaceStateOf(place).terminating
+        ? await leavingClaims(given.namespace, selectedClaims(given), kube)
+        : [],
     better,
     claims: brings
       ? await restoredClaims(expected.filter((one) => one !== undefined), given.namespace, world, situation) // prettier-ignore
@@ -215,9 +221,14 @@ function expectedClaims({ expect }: Input): string[] {
   return expect.flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? [name] : []));
 }
 
-/** Volumes of before the disaster that the step is about. Which claims a selector takes, only the expected ones tell. */
+/** Which claims a selector takes, only the expected ones tell. None: all claims count. */
+function selectedClaims(given: Input): string[] {
+  return given.selector === undefined ? [] : expectedClaims(given);
+}
+
+/** Volumes of before the disaster that the step is about. */
 function oldSurvivors(given: Input, { survivors }: Seen, { impactAt }: Situation): Survivor[] {
-  const selected = given.selector === undefined ? [] : expectedClaims(given);
+  const selected = selectedClaims(given);
   return survivors.filter(
     ({ claim, createdAt }) =>
       !isMadeAfter(createdAt, impactAt) && (selected.length === 0 || selected.includes(claim?.name ?? '')),
@@ -228,11 +239,13 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const given = { ...written, backup: situation.backup ?? written.backup };
   const missing = expectedClaims(given).filter((name) => seen.missing.includes(`PersistentVolumeClaim ${name}`));
   const refused =
+    heldUpBy(seen.leaving) ??
     fromAnother(given, seen, situation) ??
     uselessBackup(given, seen, situation) ??
     againstChoice(given, seen.claims, missing, situation);
   const found = refused ?? withUnusedBackup(planned(given, seen, situation), seen, situation);
-  const isSaved = namespaceStateOf(seen.place).terminating && oldSurvivors(given, seen, situation).length > 0;
+  const isGoing = namespaceStateOf(seen.place).terminating || seen.leaving.length > 0;
+  const isSaved = isGoing && oldSurvivors(given, seen, situation).length > 0;
   const lost = !isSaved && isNeeded(found, seen, expectedClaims(given)) ? lostIn(given, seen, situation) : undefined;
   return { ...found, ...(lost !== undefined && { lost }) };
 }
@@ -341,8 +354,8 @@ function refusalOf(
   { backup, guards, evidence }: Chosen,
   situation: Situation,
 ): Planned | undefined {
-  // With a selector others' volumes may well survive. Which claims it selects, only the expected ones tell.
-  const selected = given.selector === undefined ? [] : expectedClaims(given);
+  // With a selector others' volumes may well survive.
+  const selected = selectedClaims(given);
   const isSelected = (name = ''): boolean => selected.length === 0 || selected.includes(name);
   const survivors = seen.survivors.filter(
     ({ phase, claim }) => given.selector === undefined || (phase !== 'Bound' && isSelected(claim?.name)),

@@ -1,7 +1,7 @@
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { isKind, keyOf, type Thing } from '../thing.ts';
+import { isKind, isSuspended, keyOf, type Thing } from '../thing.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 
 export const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -103,6 +103,27 @@ export function deployersBelow(parent: Thing, view: ClusterView): Thing[] {
   // the view has no values, and not every kind of source: only the inventory names them
   const written = [...deployedByFlux(parent, view), ...inventoryOf(parent).filter((one) => !isFluxDeployer(one))];
   return written.flatMap((one) => deployersBehind(one, view));
+}
+
+/**
+ * The deployers that are switched on, and wait until this one is Ready. They then apply and prune all that was committed meanwhile
+ * (fluxcd.io/flux/components: kustomizations and helmreleases, "Dependencies").
+ */
+export function dependentsOf({ endpoint, object }: Thing, view: ClusterView): Thing[] {
+  const { name, namespace } = object.metadata;
+  return view
+    .ofKind(groupOf(object.apiVersion), object.kind)
+    .filter(
+      (one) =>
+        one.endpoint === endpoint &&
+        isFailing(one) &&
+        !isSuspended(one) &&
+        listAt(one.object, 'spec', 'dependsOn').some(
+          (named) =>
+            textAt(named, 'name') === name &&
+            (textAt(named, 'namespace') ?? one.object.metadata.namespace) === namespace,
+        ),
+    );
 }
 
 /** Namespaces of this cluster in which a deployer writes. */

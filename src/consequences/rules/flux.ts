@@ -6,6 +6,7 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, isSuspended, keyOf, nameOf, type Thing } from '../thing.ts';
 import { doubtElsewhere } from './flux-elsewhere.ts';
 import {
+  dependentsOf,
   deployedByFlux,
   deployersBelow,
   HELM,
@@ -90,7 +91,12 @@ function unreadReaders(values: Thing, view: ClusterView): Reaction[] {
  * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
+  const waits = `may delete it: it waits for ${nameOf(deployer)} (dependsOn), and then applies what its source holds now`;
   return [
+    ...dependentsOf(deployer, view).flatMap((one) => [
+      ...doubtsAbout(dataInReach([one], view), `${nameOf(one)} ${waits}`, view),
+      ...doubtElsewhere(one, `it waits for ${nameOf(deployer)}`),
+    ]),
     ...doubtsAbout(dataInReach([deployer], view), `${nameOf(deployer)} may delete it: ${why}`, view),
     ...doubtElsewhere(deployer, why),
   ];

@@ -1,11 +1,13 @@
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
-import { isKind, nameOf, type Thing } from '../thing.ts';
+import { isKind, isSuspended, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-applications.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
+import { dependentsOf, fluxDeployersIn, isFailing, namespacesOfFlux } from './flux-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
+import { dataInReach } from './reach.ts';
 import { sharedDisksIn } from './shared-disks.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
@@ -39,6 +41,7 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
     ...usedByAnother(view),
     ...toBePruned(view),
     ...toBeDeleted(view),
+    ...behindDependencies(view),
   ];
   FOUND.set(view, known);
   const others = known.flatMap((one) => {
@@ -117,6 +120,19 @@ function toBeDeleted(view: ClusterView): HeldBack[] {
         .filter((thing) => !isTerminating(thing))
         .map((thing) => ({ thing, namespaces, stuck: `the deletion of ${nameOf(application)}`, why, byEnds: true }));
     });
+}
+
+/** A deployer of Flux may be Ready only once its workloads are healthy. What waits for it then applies commits that nobody here has read. */
+function behindDependencies(view: ClusterView): HeldBack[] {
+  return fluxDeployersIn(view)
+    .filter((one) => isFailing(one) && !isSuspended(one))
+    .flatMap((failing) =>
+      dependentsOf(failing, view).flatMap((waiting) => {
+        const why = `That waits for ${nameOf(failing)} (dependsOn), and may then delete it. protect-data stops Flux`;
+        const namespaces = namespacesOfFlux(failing);
+        return dataInReach([waiting], view).map((thing) => ({ thing, namespaces, stuck: nameOf(waiting), why }));
+      }),
+    );
 }
 
 function isTerminating({ object }: Thing): boolean {

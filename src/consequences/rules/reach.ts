@@ -8,6 +8,7 @@ import { isCompared } from './argocd-comparison.ts';
 import { isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {
+  dependentsOf,
   deployedByFlux,
   deployersBehind,
   deployersBelow,
@@ -151,7 +152,7 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;
 }
 
-/** These objects, and all that they deploy or own, at any depth. */
+/** These objects, and all that they deploy or own or that waits for them, at any depth. */
 export function allBelow(tops: readonly Thing[], view: ClusterView): Thing[] {
   const found = new Map(tops.map((one) => [keyOf(one), one]));
   // a Map also gives what is added while it is read
@@ -167,7 +168,7 @@ function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
     return [...view.ownedBy(metadata.uid), ...leftBehind(view).map(({ thing }) => thing)];
   if (isFluxDeployer(one)) {
     const places = namespacesOfFlux(one).map((name) => namespaceOf(one.endpoint, name));
-    return [...deployedByFlux(one, view), ...deployersBelow(one, view), ...places];
+    return [...deployedByFlux(one, view), ...deployersBelow(one, view), ...dependentsOf(one, view), ...places];
   }
   // a sync can make it writable, and Velero then deletes the backups that have expired
   if (isKind(one, 'velero.io', 'BackupStorageLocation'))

@@ -13,6 +13,7 @@ const KINDS: Readonly<Record<string, ResourceName>> = {
   PersistentVolumeClaim: core('persistentvolumeclaims'),
   StorageClass: { group: 'storage.k8s.io', version: 'v1', resource: 'storageclasses' },
   Deployment: { group: 'apps', version: 'v1', resource: 'deployments' },
+  StatefulSet: { group: 'apps', version: 'v1', resource: 'statefulsets' },
   BackupStorageLocation: LOCATIONS,
   Schedule: { group: 'velero.io', version: 'v1', resource: 'schedules' },
   CustomResourceDefinition: { group: 'apiextensions.k8s.io', version: 'v1', resource: 'customresourcedefinitions' },
