@@ -65,6 +65,8 @@ const PLACEHOLDER = /\{\{.*?\}\}|\$\{[^}]*\}/g;
 
 /** The top of the repository is not known from file names, so it is looked for: the first folder in which the path is there. */
 function found(path: string, tops: readonly string[], entries: ReadonlyMap<string, Entries>): readonly string[] {
+  // a variable that is the whole path stands for any number of folders
+  if (/^\$\{[^}]*\}$/.test(path)) return [];
   const pattern = path.replaceAll(PLACEHOLDER, '*');
   for (const top of tops) {
     const at = plain(join(top, pattern));

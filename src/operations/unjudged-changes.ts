@@ -20,16 +20,14 @@ export function mendedIn(before: Scan, after: Scan): string[] {
 }
 
 /**
- * Applications of one name with different paths may be in different clusters, where nothing tells drctl so. An object that one of them loses
+ * Applications or Kustomizations of one name with different paths may be in different clusters, where nothing tells drctl so. An object that one of them loses
  * then seems to stay, since the other one has it. So each folder is also compared with itself: returns the data and the deployers that it lacks now.
  */
 export function lostByNamesakes(before: Scan, after: Scan): Manifest[] {
   const keyOf = (one: Manifest): string => [labelOf(one), ...deploymentsOf(one).map(({ path }) => path)].join('\0');
-  const applications = before.manifests.filter(
-    (one) => one.kind === 'Application' && (isManaged(one.owner) || !isPutAway(one)),
-  );
-  const still = new Set(after.manifests.filter(({ kind }) => kind === 'Application').map(keyOf));
-  return [...Map.groupBy(applications, labelOf).values()]
+  const deployers = before.manifests.filter((one) => mayPrune(one) && (isManaged(one.owner) || !isPutAway(one)));
+  const still = new Set(after.manifests.filter(mayPrune).map(keyOf));
+  return [...Map.groupBy(deployers, namesakeOf).values()]
     .map((all) => [...new Map(all.map((one) => [keyOf(one), one])).values()])
     .flatMap((all) => (all.length > 1 ? all.filter((one) => still.has(keyOf(one))) : []))
     .flatMap((one) =>
@@ -37,9 +35,21 @@ export function lostByNamesakes(before: Scan, after: Scan): Manifest[] {
         const [were, are] = [before, after].map(({ placements }) => placements.get(one.root)?.builtBy(deployment));
         if (!were || !are || after.stuck.has(readFrom(deployment))) return [];
         const left = new Set(are.map(keyOf));
-        return were.filter((was) => (was.deploys ?? takenFrom(was)) !== undefined && !left.has(keyOf(was)));
+        return were.filter(
+          (was) => (was.deploys ?? was.installs ?? takenFrom(was)) !== undefined && !left.has(keyOf(was)),
+        );
       }),
     );
+}
+
+function mayPrune(one: Manifest): boolean {
+  return one.kind === 'Application' || (one.kind === 'Kustomization' && workingAs(one).some(({ prunes }) => prunes));
+}
+
+/** Kustomizations in the folders of two clusters are known to be apart. */
+function namesakeOf(one: Manifest): string {
+  const [owner] = one.kind === 'Kustomization' ? workingAs(one) : [];
+  return [labelOf(one), owner?.home, owner?.cluster, owner?.server].join('\0');
 }
 
 /** Owners that go on after a pause, or begin to prune or to force. They do at once what earlier commits have asked for. */
