@@ -41,3 +41,8 @@ export function addStepLine(uses: string, input: string, gate: 'asks' | 'none' =
   const id = uses.replace('/', '-');
   return `add a step before this one: {id: ${id}, uses: ${uses}, ${gate === 'asks' ? 'gate: {confirm: true}, ' : ''}with: {${input}}}`;
 }
+
+/** Advice to take new, empty claims out of the way of a restore. */
+export function setAsideLine(namespace: string, claims: readonly string[]): string {
+  return addStepLine('pv/set-aside', `namespace: ${namespace}, claims: [${claims.join(', ')}]`, 'asks');
+}

@@ -241,3 +241,8 @@ export function ec2Snapshot(id: string, volumeId: string, more: Partial<Ec2Snaps
     ...more,
   };
 }
+
+/** An object of Velero, in its usual namespace. */
+export function velero(kind: string, name: string, more: object): KubeObject {
+  return { apiVersion: 'velero.io/v1', kind, metadata: { name, namespace: 'velero' }, ...more };
+}

@@ -73,6 +73,15 @@ describe.skipIf(noFlux !== undefined)(`what the real Flux deletes${because}`, ()
     await isForeseen(path, { spec: { values: { claim: false } } }, 'forge');
   });
 
+  test('a claim of a Kustomization that waited for another one, as drctl foresees', async () => {
+    const [first, waiting] = [await kustomize('dam'), await kustomize('weir')];
+    await patch(first, { spec: { suspend: true } });
+    await patch(waiting, { spec: { dependsOn: [{ name: 'dam' }] } });
+    await repository.commit({ 'weir/all.yaml': [settings] });
+    await soon('it to wait', async () => (await textOf(waiting, 'conditions')).includes('DependencyNotReady'));
+    await isForeseen(first, { spec: { suspend: null } }, 'weir');
+  });
+
   test('a claim of a release that somebody has marked to be kept by hand (fact 74)', async () => {
     const path = await release('mint');
     await patch(claimOf('mint'), { metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } } });

@@ -51,7 +51,7 @@ const FOUND: readonly [string, Story, Outcome['end']][] = [
 
 it.concurrent.each(FOUND)('%s', async (_, told, end) => {
   const outcome = await tell(told);
-  expect(outcome.end, outcome.log.join('\n')).toBe(end);
+  expect(outcome).toEqual({ ...outcome, end });
 });
 
 it(

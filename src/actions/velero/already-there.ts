@@ -1,5 +1,5 @@
 import type { Planned } from '../../model/action.ts';
-import { addStepLine } from '../next.ts';
+import { setAsideLine } from '../next.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
 export function hasNoData({ state }: RestoredClaim): boolean {
@@ -37,9 +37,4 @@ export function alreadyThere(
     because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
     next: [setAsideLine(given.namespace, inTheWay)],
   };
-}
-
-/** Advice to take new, empty claims out of the way of a restore. */
-export function setAsideLine(namespace: string, claims: readonly string[]): string {
-  return addStepLine('pv/set-aside', `namespace: ${namespace}, claims: [${claims.join(', ')}]`, 'asks');
 }

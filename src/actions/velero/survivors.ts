@@ -9,7 +9,7 @@ import { isDrctlError } from '../../model/errors.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { setAsideLine } from './already-there.ts';
+import { setAsideLine } from '../next.ts';
 import { isLabelOf } from '../../inventory/backup-label.ts';
 
 export interface Survivor extends PvFacts {

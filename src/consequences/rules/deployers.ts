@@ -49,9 +49,10 @@ export const deployers: ConsequenceRule = {
   react({ was, is }: ObjectEvent, view): Reaction[] {
     if (!is) return [];
     const event = { ...(was && { was }), is };
+    const waiting = waitingFor(event, view);
     const reach = [
       ...(reachOfStart(event, view) ?? reachOf(event, view)),
-      ...waitingFor(event, view).flatMap((one) => throughSync(one, view)),
+      ...waiting.flatMap((one) => throughSync(one, view)),
     ];
     // of its own volumes the rule of Applications knows more: whether Git has them as they are
     const own = new Set(
@@ -63,9 +64,16 @@ export const deployers: ConsequenceRule = {
       (one) => (isData(one) || !view.find(one)) && !(own.has(one.object) && dataOf(one, view) === 'kept'),
     );
     const pruned = isKind(is, 'velero.io', 'Restore') && !was ? prunedAfterRestore(is, view) : [];
-    return [...doubtsAbout(data, `${nameOf(is)} may let it be deleted${gitText(is)}`, view), ...pruned];
+    return [...doubtsAbout(data, `${nameOf(is)} may let it be deleted${reasonText(is, waiting)}`, view), ...pruned];
   },
 };
+
+function reasonText(written: Thing, [waiting]: readonly Thing[]): string {
+  if (waiting) return `: ${nameOf(waiting)} may be waiting for that, and then syncs`;
+  return isKind(written, 'velero.io', 'Restore')
+    ? ': the backup may bring back a deployer, a driver or a workload that deletes it'
+    : gitText(written);
+}
 
 /** drctl cannot read the source. Whether it has changed tells a person how much to fear. */
 function gitText(one: Thing): string {

@@ -1,18 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { claimObject, ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2VolumeFor, pvObject, velero } from '../../inventory/objects.ts';
 import { planIn } from '../planning.ts';
 
 const IMPACT = '2026-11-20T10:00:00Z';
 const AFTER = '2026-11-20T10:10:00Z';
 
-const velero = (kind: string, name: string, more: object): KubeObject => ({
-  apiVersion: 'velero.io/v1',
-  kind,
-  metadata: { name, namespace: 'velero' },
-  ...more,
-});
 const backup = velero('Backup', 'hourly', {
   spec: { includedNamespaces: ['shop'] },
   status: {

@@ -2,16 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { claimObject, ec2Volume, namespaceObject, pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2Volume, namespaceObject, pvObject, velero } from '../../inventory/objects.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const situation = { impactAt: '2026-11-20T10:00:00Z' };
-const velero = (kind: string, name: string, more: object): KubeObject => ({
-  apiVersion: 'velero.io/v1',
-  kind,
-  metadata: { name, namespace: 'velero' },
-  ...more,
-});
 const times = { startTimestamp: '2026-11-20T09:00:00Z', completionTimestamp: '2026-11-20T09:01:00Z' };
 const around = [
   velero('Backup', 'hourly', {
