@@ -81,6 +81,14 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
     ];
   const named = candidates.find((one) => isNamed(one, claim.chosen));
   if (claim.chosen !== undefined && !named) return [notFree(claim.chosen, claim, survey)];
+  const over = candidates.flatMap((one) => (isNamed(one, claim.chosen) ? (one.pv?.name ?? []) : []));
+  if (over.length > 1)
+    return [
+      {
+        code: 'two-volumes',
+        text: `${over.length} PersistentVolumes of ${name} are on ${claim.chosen ?? ''}: ${over.join(', ')}; say which in "choose"`,
+      },
+    ];
   if (candidates.length > 1 && !named)
     return [
       {

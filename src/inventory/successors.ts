@@ -1,18 +1,66 @@
-import type { CloudReader } from '../ports/disks.ts';
+import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import { isLooseCopy } from './copies.ts';
+import { ownerOf } from './match.ts';
 
-/** By the id of a disk: a copy of it that may have taken its place before the disaster. */
+/** To encrypt a disk, people copy its snapshot. Few copy it more often than this. */
+const COPIES = 3;
+
+/**
+ * By the id of a disk: the last copy of it that may have taken its place before the disaster. The way from a copy to its disk leads over
+ * snapshots. Where one of them was deleted, the copy is not found.
+ */
 export async function successorsOf(
-  ids: readonly string[],
+  disks: readonly CloudVolume[],
   cloud: CloudReader,
   since: string | undefined,
 ): Promise<ReadonlyMap<string, string>> {
-  const snapshots = ids.length === 0 ? [] : await cloud.snapshots({ from: ids });
-  const diskOf = new Map(snapshots.map(({ id, volumeId }) => [id, volumeId]));
-  const copies = diskOf.size === 0 ? [] : await cloud.volumes({ from: [...diskOf.keys()] });
-  return new Map(
-    copies
-      .filter((one) => isLooseCopy(one, since))
-      .map(({ id, snapshotId = '' }) => [diskOf.get(snapshotId) ?? '', id]),
+  const free = disks.length === 0 ? [] : await cloud.volumes({ isFree: true });
+  const loose = free.filter((one) => one.snapshotId !== undefined && isLooseCopy(one, since));
+  const snapshots = await withOriginals(
+    loose.flatMap(({ snapshotId }) => snapshotId ?? []),
+    cloud,
   );
+  const copies = new Map(loose.map((one) => [one.id, one]));
+  const [byId, byOwner] = [Map.groupBy(disks, ({ id }) => id), Map.groupBy(disks, ownerOf)];
+  const found = new Map<string, string>();
+  for (const copy of loose.toSorted((a, b) => a.createTime.localeCompare(b.createTime))) {
+    const way = wayFrom(copy, snapshots, copies);
+    const direct = way.flatMap(({ volumeId }) => byId.get(volumeId) ?? []);
+    const tagged = way.flatMap((one) =>
+      ownerOf(one) === undefined ? [] : (byOwner.get(ownerOf(one)) ?? []).filter((disk) => mayBeOf(one, disk)),
+    );
+    for (const { id } of direct.length > 0 ? direct : tagged) found.set(id, copy.id);
+  }
+  return found;
+}
+
+/** By id: these snapshots, and those of which they are copies. */
+async function withOriginals(ids: readonly string[], cloud: CloudReader): Promise<ReadonlyMap<string, CloudSnapshot>> {
+  const all = new Map<string, CloudSnapshot>();
+  for (let round = 0, wanted = ids; round <= COPIES && wanted.length > 0; round += 1) {
+    const found = await cloud.snapshots({ ids: [...new Set(wanted)] });
+    for (const one of found) all.set(one.id, one);
+    wanted = found.flatMap(({ copiedFrom }) => (copiedFrom === undefined || all.has(copiedFrom) ? [] : copiedFrom));
+  }
+  return all;
+}
+
+/** The snapshots through which the data came to a copy, also over earlier copies. */
+function wayFrom(
+  copy: CloudVolume,
+  snapshots: ReadonlyMap<string, CloudSnapshot>,
+  copies: ReadonlyMap<string, CloudVolume>,
+): CloudSnapshot[] {
+  const way = new Set<CloudSnapshot>();
+  for (let at = snapshots.get(copy.snapshotId ?? ''); at && !way.has(at);) {
+    way.add(at);
+    at = snapshots.get(at.copiedFrom ?? copies.get(at.volumeId)?.snapshotId ?? '');
+  }
+  return [...way];
+}
+
+/** The snapshot has the tags of the disk's claim. One that is older than the disk, or of another cluster, has other data. */
+function mayBeOf({ startTime, clusters }: CloudSnapshot, disk: CloudVolume): boolean {
+  const isOfOther = clusters.length > 0 && !clusters.some((one) => disk.clusters.includes(one));
+  return !isOfOther && Date.parse(startTime) > Date.parse(disk.createTime);
 }

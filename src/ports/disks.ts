@@ -23,6 +23,8 @@ export interface CloudFilter {
   readonly tags?: Readonly<Record<string, readonly string[]>>;
   /** With a tag of this key, whatever it says. */
   readonly tagged?: string;
+  /** Only of disks: those that are attached to no machine. */
+  readonly isFree?: true;
 }
 
 export interface CloudVolume extends Noted {
@@ -45,6 +47,8 @@ export interface CloudSnapshot extends Noted {
   readonly startTime: string;
   /** From another snapshot, of another region for example: of which disk it is, and when its data is from, nobody can tell. */
   readonly isCopied?: true;
+  /** The id of the snapshot of which it is a copy, where its description says so. */
+  readonly copiedFrom?: string;
 }
 
 /** What is noted on a disk. Who copies its tags to a snapshot of it leaves the same there. */

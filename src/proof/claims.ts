@@ -201,7 +201,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   }
   const copy = at.successors.get(id);
   if (copy !== undefined && !at.chosen.has(name)) {
-    const text = `Claim ${name} is on volume ${id}. Somebody made ${copy} from it before the disaster: if the claim was moved to that one, the newer data is there. Say which is right: --choose ${name}=${copy}, or --choose ${name}=${id}`;
+    const text = `Claim ${name} is on volume ${id}. Somebody made the copy ${copy} of its data before the disaster: if the claim was moved to that one, the newer data is there. Say which is right: --choose ${name}=${copy}, or --choose ${name}=${id}`;
     return { state: 'unseen', text, look: `${look} ${copy}` };
   }
   const source = at.sources.get(disk.id)?.claim;

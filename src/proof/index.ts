@@ -186,7 +186,7 @@ async function claimsIn(
       entered.filter(({ name }) => !said.volumes.includes(name)),
       began,
     ),
-    successors: await successorsOf(cloud ? entered.map(diskOf).filter(isEbsId) : [], world.cloud, since),
+    successors: await successorsOf(disksUnder(entered, cloud), world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     lost: endpoint === 'cluster' ? (cluster?.lost ?? []) : [],
     dumped: new Map(
@@ -206,6 +206,11 @@ async function claimsIn(
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   return [...vanishedFindings(own, place, givenUp), ...missing, ...copied, ...stand];
+}
+
+function disksUnder(volumes: readonly PvFacts[], disks: readonly CloudVolume[] = []): CloudVolume[] {
+  const ids = new Set(volumes.map(diskOf));
+  return disks.filter(({ id }) => ids.has(id));
 }
 
 /** Kubernetes cuts its times off to whole seconds. */

@@ -107,7 +107,10 @@ function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWo
   const disks = volumes.map((one) => ({ ...one, ...notedIn(one.tags) }));
   const copies = snapshots.map((one) => ({ ...one, ...notedIn(one.tags) }));
   return {
-    volumes: (filter) => Promise.resolve(disks.filter((one) => isAsked(one, one.snapshotId, filter))),
+    volumes: (filter) =>
+      Promise.resolve(
+        disks.filter((one) => isAsked(one, one.snapshotId, filter) && (!filter.isFree || one.state === 'available')),
+      ),
     snapshots: (filter) => Promise.resolve(copies.filter((one) => isAsked(one, one.volumeId, filter))),
     instances: (ids) =>
       Promise.resolve(

@@ -161,11 +161,13 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   if (foreign.length > 0) return blockedBy(foreign, given);
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
   if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
+  const disks = options.map(({ match, only }) => ({ claim: match.claim, disk: (only?.disk ?? match.own?.cloud)?.id }));
+  const replaced = askAboutCopy(disks, seen.replacements);
+  if (replaced) return replaced;
   if (found.length === 0)
     return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume` };
-  const disks = found.map(({ match, bare }) => ({ claim: match.claim, disk: bare.disk?.id }));
-  const doubt = blockedByLife(seen.used, situation) ?? askAboutCopy(disks, seen.replacements);
-  if (doubt) return doubt;
+  const lives = blockedByLife(seen.used, situation);
+  if (lives) return lives;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
   if (unsaid.length > 0)

@@ -7,8 +7,8 @@ import type { Planned } from '../../model/action.ts';
 import type { CloudReader } from '../../ports/disks.ts';
 
 /**
- * By the id of a disk without a PersistentVolume: a copy that may have replaced it. `known` are the PersistentVolumes of the cluster, and `dumped`
- * those of the manifests: a copy that one of them names has its own claim.
+ * By the id of a disk: a copy that may have replaced it. Not of a disk whose PersistentVolume shows that its claim had it until the disaster.
+ * `known` are the PersistentVolumes of the cluster, and `dumped` those of the manifests: a copy that one of them names has its own claim.
  */
 export async function replacementsIn(
   { cloud: seen }: Survey,
@@ -17,9 +17,17 @@ export async function replacementsIn(
   impactAt: string | undefined,
 ): Promise<ReadonlyMap<string, string>> {
   const disksOf = (pvs: readonly PvFacts[]) => new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
-  const [taken, named] = [disksOf(known), disksOf([...known, ...dumped])];
-  const bare = (seen?.volumes ?? []).flatMap(({ id }) => (taken.has(id) ? [] : id));
-  return new Map([...(await successorsOf(bare, cloud, impactAt))].filter(([, copy]) => !named.has(copy)));
+  const inUse = disksOf(known.filter((pv) => !mayBeGivenUp(pv, impactAt)));
+  const named = disksOf([...known, ...dumped]);
+  const doubted = (seen?.volumes ?? []).filter(({ id }) => !inUse.has(id));
+  return new Map([...(await successorsOf(doubted, cloud, impactAt))].filter(([, copy]) => !named.has(copy)));
+}
+
+/** Kubernetes cuts its times off to whole seconds. */
+const SECOND = 1_000;
+
+function mayBeGivenUp({ phase, phaseSince = '' }: PvFacts, impactAt = ''): boolean {
+  return phase === 'Released' && !(Date.parse(phaseSince) + SECOND > Date.parse(impactAt));
 }
 
 /** Once users write to the old disk, the data of the claim is on two. So a person says which is right before. */
@@ -40,7 +48,7 @@ export function askAboutCopy(
   const more = doubted.length > 1 ? ` (and ${doubted.length - 1} more)` : '';
   return {
     effect: 'blocked',
-    because: `somebody made ${copy} from ${disk} of claim ${of} before the disaster: if the claim was moved to that copy, the newer data is there${more}`,
+    because: `claim ${of} had ${disk}, and somebody made the copy ${copy} of its data before the disaster: if the claim was moved to that copy, the newer data is there${more}`,
     next: [
       `look at both: aws ec2 describe-volumes --volume-ids ${disk} ${copy}`,
       `if the claim was moved: --choose ${of}=${copy}`,

@@ -202,10 +202,12 @@ function chooseLines({ claim, candidates, setAside }: Match): readonly string[] 
   // the one that is older is most often right
   const oldestFirst = there.toSorted((a, b) => madeAt(a).localeCompare(madeAt(b)));
   const newer = new Set(setAside.map(nameOf));
-  const lines = oldestFirst.map(
-    (one) =>
-      `if ${newer.has(nameOf(one)) ? 'the NEW volume ' : ''}${nameOf(one)}${madeText(one)} is right: --choose ${claim.namespace}/${claim.name}=${nameOf(one)}`,
-  );
+  const lines = oldestFirst.map((one) => {
+    // the id of a disk does not tell two PersistentVolumes on it apart
+    const isShared = there.some((other) => other !== one && nameOf(other) === nameOf(one));
+    const name = (isShared ? one.pv?.name : undefined) ?? nameOf(one);
+    return `if ${newer.has(nameOf(one)) ? 'the NEW volume ' : ''}${name}${madeText(one)} is right: --choose ${claim.namespace}/${claim.name}=${name}`;
+  });
   return lines.length === 0 ? ['see what each disk is: drctl volumes'] : lines;
 }
 

@@ -93,13 +93,14 @@ async function allPages<T>(
 }
 
 async function inChunks<T extends Noted & { readonly id: string }>(
-  { ids, from, madeFor, tags, tagged }: CloudFilter,
+  { ids, from, madeFor, tags, tagged, isFree }: CloudFilter,
   names: { readonly ids: string; readonly from: string },
   read: (filters: Filter[]) => Promise<T[]>,
 ): Promise<T[]> {
   const named = [
     ...Object.entries(tags ?? {}).map(([key, values]) => [`tag:${key}`, values] as const),
     ...(tagged === undefined ? [] : [['tag-key', [tagged]] as const]),
+    ...(isFree ? [['status', ['available']] as const] : []),
     ...(from ? [[names.from, from] as const] : []),
     ...(ids ? [[names.ids, ids] as const] : []),
   ];
@@ -161,7 +162,11 @@ function volumeOf(one: Volume): CloudVolume {
 /** Stands in the place of a volume where a snapshot was copied (docs.aws.amazon.com/ebs, "Copy an Amazon EBS snapshot"). */
 const NO_VOLUME = /^vol-f+$/;
 
+/** The description that the console proposes for a copy. A person may have written another one. */
+const COPIED_FROM = /\[Copied (snap-[\da-f]+) from /;
+
 function snapshotOf(one: Snapshot): CloudSnapshot {
+  const copiedFrom = COPIED_FROM.exec(one.Description ?? '')?.[1];
   return {
     id: one.SnapshotId ?? '',
     volumeId: one.VolumeId ?? '',
@@ -169,6 +174,7 @@ function snapshotOf(one: Snapshot): CloudSnapshot {
     startTime: one.StartTime?.toISOString() ?? '',
     ...notedIn(tagsOf(one.Tags)),
     ...(NO_VOLUME.test(one.VolumeId ?? '') && { isCopied: true }),
+    ...(copiedFrom !== undefined && { copiedFrom }),
     ...(one.Progress !== undefined && { progress: one.Progress }),
   };
 }
