@@ -262,7 +262,10 @@ function astrayOf(pv: PvFacts, { id, zone }: CloudVolume, { zones, hasOldLabels 
 function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
   const { namespace, name, restoredBy } = claim;
   const own = at.waiting.get(name);
-  if (own && !at.chosen.has(`${namespace}/${name}`)) {
+  // a step has asked about a volume that had lost its claim before the backup
+  const isEarlier =
+    isRestoredByStep(claim) && Date.parse(own?.phaseSince ?? '') < Date.parse(backupEndOf(claim, at) ?? '');
+  if (own && !isEarlier && !at.chosen.has(`${namespace}/${name}`)) {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
     return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
   }

@@ -80,6 +80,6 @@ it('a paused run names what it has switched off, and not what it has switched on
   );
   const paused = { run: 'r1', outcome: 'paused', exit: 'paused', because: 'no', waitingFor: [], state } as const;
   expect(resultText(paused, { width: 80, colour: false })).toContain(
-    'STILL OFF By this run: Argo CD sync, backups, tasks.',
+    'STILL OFF By this run, unless started again since: Argo CD sync, backups, tasks.',
   );
 });

@@ -22,7 +22,7 @@ import {
 } from './changes.ts';
 import { clusterLabelOf } from './clusters.ts';
 import { argoMarkOf } from './parents.ts';
-import { cascadesLeft, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
+import { cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
@@ -195,7 +195,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
     items: wanted,
     because: `${wanted.length} of Argo CD's objects can still change the cluster${later}`,
     wrong,
-    ...mindOf(operatedAgain(sets && survey.sets ? [survey.sets] : [])),
+    ...mindOf(goneAfterwards(applications), operatedAgain(sets && survey.sets ? [survey.sets] : [])),
     evidence,
   };
 }
@@ -223,7 +223,10 @@ function nothingMeant(
   return {
     effect: 'blocked',
     because: all.length === 0 ? none : `none of the ${all.length} Applications is meant: nothing would be stopped`,
-    next: [SEE_APPLICATIONS],
+    next: [
+      SEE_APPLICATIONS,
+      ...(all.length === 0 ? ['if Argo CD is gone, leave this step out: --skip STEP --because "…"'] : []),
+    ],
   };
 }
 

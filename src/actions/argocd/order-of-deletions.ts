@@ -35,3 +35,11 @@ export function cascadesLeft(applications: readonly ApplicationFacts[]): string 
   const names = applications.filter((one) => one.terminating && one.cascades).map(({ name }) => name);
   return names.length === 0 ? '' : `. Until you answer, the deletion of Application ${names.join(', ')} goes on`;
 }
+
+/** Kubernetes takes no deletion back. So the freeze can only let such an Application go without what it has deployed. */
+export function goneAfterwards(applications: readonly ApplicationFacts[]): string | undefined {
+  const names = applications.filter((one) => one.terminating && one.cascades).map(({ name }) => name);
+  return names.length === 0
+    ? undefined
+    : `Application ${names.join(', ')} is being deleted, and is gone after this step. What it has deployed stays. Make it again after the recovery`;
+}

@@ -14,8 +14,10 @@ export function isIdle({ claim, own }: Match, { impactAt }: Situation): boolean 
 export function laterProblems(match: Match, copies: readonly CloudSnapshot[], situation: Situation): Problem[] {
   const { claim, own } = match;
   if (!own || !isIdle(match, situation)) return [];
-  const [first] = laterCopies(own, claim, { snapshots: copies, impactAt: situation.impactAt });
+  const [first] = laterCopies(own, claim, { snapshots: copies, impactAt: situation.impactAt }).toSorted((a, b) =>
+    b.startTime.localeCompare(a.startTime),
+  );
   if (!first) return [];
-  const text = `${own.pv.name} is in no use since ${own.pv.phaseSince ?? '?'}, and ${first.id} was taken of another volume of ${claim.namespace}/${claim.name} later, at ${first.startTime}`;
+  const text = `${own.pv.name} is in no use since ${own.pv.phaseSince ?? '?'}, and ${first.id} was taken of another volume of ${claim.namespace}/${claim.name} at ${first.startTime}: that one may have newer data`;
   return [{ code: 'two-volumes', text }];
 }

@@ -20,6 +20,8 @@ export interface Wanted {
   readonly volumes?: 'never' | 'restore-data';
   readonly disks?: CopiedDisks;
   readonly files?: CopiedFiles;
+  /** Names of the storage locations in which Velero deletes nothing (fact 25). */
+  readonly readOnly?: readonly string[];
   /** The Schedules on this cluster that back the namespace up. */
   readonly schedules?: readonly ScheduleHome[];
 }
@@ -298,7 +300,7 @@ function doubtsOf(
       because: `backup ${name} has copies of ${backup.copies} volumes, the one before it (${earlier.name}) of ${earlier.copies}: data may be missing`,
       next: [describe, `or take the other one: --backup ${earlier.name}`],
     });
-  if (expiration !== undefined && Date.parse(expiration) < now + DAY_MS)
+  if (expiration !== undefined && Date.parse(expiration) < now + DAY_MS && !wanted.readOnly?.includes(backup.location))
     doubts.push({
       guard: guardOf('expires', name, expiration, true),
       because: `backup ${name} runs out at ${expiration}`,

@@ -60,7 +60,7 @@ export async function copiedDisks(
   }
 }
 
-/** By backup: the claims whose files it has, or whose snapshot a data mover has taken away. */
+/** By backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
 export type CopiedFiles = ReadonlyMap<string, ReadonlySet<string>>;
 
 const PARTS = [
@@ -83,17 +83,19 @@ export async function copiedFiles(
   return new Map(
     [...Map.groupBy(parts, ({ backup }) => backup)].map(([backup, all]) => [
       backup,
-      new Set(all.map(({ claim }) => claim)),
+      new Set(all.flatMap(({ claim, isEmpty }) => (isEmpty ? [] : claim))),
     ]),
   );
 }
 
-function partOf(part: KubeObject, namespace: string): { backup: string; claim: string }[] {
+function partOf(part: KubeObject, namespace: string): { backup: string; claim: string; isEmpty: boolean }[] {
   const { labels = {}, annotations = {} } = part.metadata;
   const claim = textAt(part, 'spec', 'sourcePVC') ?? annotations['velero.io/pvc-name'];
   const place = textAt(part, 'spec', 'sourceNamespace') ?? textAt(part, 'spec', 'pod', 'namespace');
+  // Velero completes the copy of an empty folder, and stores nothing (velero: pkg/controller, pod_volume_backup_controller.go)
+  const isEmpty = textAt(part, 'status', 'message')?.startsWith('volume was empty') === true;
   const isWhole = textAt(part, 'status', 'phase') === 'Completed';
   return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim }]
+    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty }]
     : [];
 }

@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -12,10 +11,13 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { copiedDisks, type CopiedDisks, copiedFiles, type CopiedFiles } from './copied-disks.ts';
+import { emptyFilesDoubts } from './empty-files.ts';
+import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
 import { lostText } from './lost.ts';
 import { withoutForeign } from './other-clusters.ts';
 import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
+import { expectedClaims, input, type Input, selectedClaims } from './restore-input.ts';
 import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
 import { outcomeOf, outlived } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
@@ -33,40 +35,6 @@ import {
 } from './survey.ts';
 import { SAY_IMPACT, showLine } from '../next.ts';
 import { advisedIn } from './commands.ts';
-
-const expected = z.strictObject({
-  apiVersion: z.string().min(1).describe('For example apps/v1'),
-  kind: z.string().min(1).describe('For example StatefulSet'),
-  name: z.string().min(1).describe('Its name'),
-});
-
-const input = z
-  .strictObject({
-    namespace: z.string().min(1).describe('The namespace to restore'),
-    schedule: z.string().min(1).optional().describe('Only backups of this Schedule'),
-    backup: z
-      .string()
-      .min(1)
-      .optional()
-      .describe('This backup, by name; it must still be from before the incident start. --backup replaces it'),
-    selector: z.record(z.string(), z.string()).optional().describe('Only objects with these labels'),
-    include: z.array(z.string().min(1)).optional().describe('Only these resources: statefulsets, configmaps'),
-    exclude: z.array(z.string().min(1)).default([]).describe('Never these resources'),
-    volumes: z
-      .enum(['never', 'restore-data'])
-      .default('never')
-      .describe('restore-data: volumes come back with the data of the backup, where the old ones are lost'),
-    expect: z
-      .array(expected)
-      .min(1)
-      .describe('Objects that must be there afterwards: a restore can be complete without'),
-    veleroNamespace: z.string().min(1).default('velero').describe('Where Velero itself lives'),
-  })
-  .refine(({ schedule, backup }) => schedule === undefined || backup === undefined, {
-    message: 'give schedule or backup, not both',
-  });
-
-type Input = z.infer<typeof input>;
 
 const LOOKED_AT = [
   'Backup',
@@ -217,15 +185,6 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   };
 }
 
-function expectedClaims({ expect }: Input): string[] {
-  return expect.flatMap(({ kind, name }) => (kind === 'PersistentVolumeClaim' ? [name] : []));
-}
-
-/** Which claims a selector takes, only the expected ones tell. None: all claims count. */
-function selectedClaims(given: Input): string[] {
-  return given.selector === undefined ? [] : expectedClaims(given);
-}
-
 /** Volumes of before the disaster that the step is about. */
 function oldSurvivors(given: Input, { survivors }: Seen, { impactAt }: Situation): Survivor[] {
   const selected = selectedClaims(given);
@@ -331,8 +290,13 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   };
 }
 
-function wantedIn(given: Input, { schedules, copied }: Seen, impactAt: string): Parameters<typeof chooseBackup>[1] {
-  return { ...given, impactAt, schedules, kinds: given.expect.map(({ kind }) => kind), ...copied };
+function wantedIn(
+  given: Input,
+  { schedules, copied, locations }: Seen,
+  impactAt: string,
+): Parameters<typeof chooseBackup>[1] {
+  const readOnly = locations.flatMap((one) => (one.readOnly ? one.name : []));
+  return { ...given, impactAt, schedules, readOnly, kinds: given.expect.map(({ kind }) => kind), ...copied };
 }
 
 /** What would still refuse the restore once the new claims are gone. Nobody is to stop an application for it in vain. */
@@ -357,17 +321,23 @@ function refusalOf(
   // With a selector others' volumes may well survive.
   const selected = selectedClaims(given);
   const isSelected = (name = ''): boolean => selected.length === 0 || selected.includes(name);
-  const survivors = seen.survivors.filter(
+  const all = seen.survivors.filter(
     ({ phase, claim }) => given.selector === undefined || (phase !== 'Bound' && isSelected(claim?.name)),
   );
+  const inBackup = backup ? claimsIn(backup, seen.copied ?? {}) : [];
+  const survivors = all.filter((one) => !backup || !isGivenUp(one, backup, inBackup));
   const hollow = seen.hollow.filter(({ claim }) => isSelected(claim?.name));
   const inTheWay =
     refusalBeside(survivors, { backup, evidence }, situation) ??
     withoutDisks(hollow, seen.copied?.disks.get(backup?.name ?? ''), evidence);
   if (inTheWay) return inTheWay;
   const doubts = doubtsBeside(backup, seen.better, isSelected);
-  const harms = backup ? overwritesOf(given, backup, seen.exposed, claimsIn(backup, seen.copied ?? {})) : [];
-  const open = [...harms, ...doubts, ...guards].filter(({ guard }) => !isOverridden(guard, situation));
+  const earlier = backup ? all.filter((one) => !survivors.includes(one)).map((one) => givenUpDoubt(one, backup)) : [];
+  const harms = backup ? overwritesOf(given, backup, seen.exposed, inBackup) : [];
+  const empty = backup && seen.copied ? emptyFilesDoubts(backup, seen.copied) : [];
+  const open = [...harms, ...earlier, ...empty, ...doubts, ...guards].filter(
+    ({ guard }) => !isOverridden(guard, situation),
+  );
   if (open.length > 0)
     return {
       effect: 'blocked',

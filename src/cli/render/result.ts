@@ -140,7 +140,7 @@ const NAMED = 8;
 function offTexts(state: RunState): string[] {
   const all = [...new Set(leftoversOf(state).flatMap(({ off }) => off ?? []))];
   const more = all.length > NAMED ? ` and ${all.length - NAMED} more` : '';
-  return all.length === 0 ? [] : [`By this run: ${all.slice(0, NAMED).join(', ')}${more}.`];
+  return all.length === 0 ? [] : [`By this run, unless started again since: ${all.slice(0, NAMED).join(', ')}${more}.`];
 }
 
 const SORTS: Readonly<Partial<Record<Leftover['kind'], string>>> = {

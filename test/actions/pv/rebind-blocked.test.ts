@@ -173,7 +173,7 @@ const CASES: Case[] = [
   },
   {
     why: 'an earlier life of the application left the volume, and a later one only a snapshot',
-    says: 'snap-1 was taken of another volume of shop/data-kafka-0 later',
+    says: 'snap-1 was taken of another volume of shop/data-kafka-0 at 2026-11-01',
     objects: [...around, pvObject({ phaseSince: '2026-10-01T00:00:00Z' })],
     snapshots: [
       {

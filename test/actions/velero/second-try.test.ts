@@ -123,3 +123,66 @@ it.each([
   expect(planned.effect).toBe(effect);
   expect(planned).not.toHaveProperty('lost');
 });
+
+describe('a volume that had lost its claim before the backup began', () => {
+  const tags = {
+    'velero.io/backup': 'hourly',
+    'kubernetes.io/created-for/pvc/namespace': 'shop',
+    'kubernetes.io/created-for/pvc/name': 'data-kafka-0',
+  };
+  const snapshot = { id: 'snap-1', volumeId: 'vol-1', state: 'completed', startTime: times.startTimestamp, tags };
+  const expected = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'data-kafka-0' }];
+  const plan = (lastPhaseTransitionTime: string, snapshots = [snapshot]) =>
+    planIn(
+      veleroRestore,
+      { namespace: 'shop', volumes: 'restore-data', expect: expected },
+      {
+        objects: [...around, { ...pvObject(), status: { phase: 'Released', lastPhaseTransitionTime } }],
+        volumes: [ec2Volume()],
+        snapshots,
+      },
+      situation,
+    );
+
+  it('is asked about, and not called newer than the backup', async () => {
+    const planned = await plan('2026-10-20T00:00:00Z');
+    expect(planned).toMatchObject({ guards: [{ name: 'earlier-volume', overridable: true }] });
+    expect(blockedBecause(planned)).not.toContain('pv/rebind');
+  });
+
+  it('survives where it was released later, or the backup has no copy of its claim', async () => {
+    expect(blockedBecause(await plan('2026-11-20T09:30:00Z'))).toContain('survives');
+    expect(blockedBecause(await plan('2026-10-20T00:00:00Z', []))).toContain('survives');
+  });
+});
+
+it.each([
+  ['ReadWrite', 'blocked'],
+  ['ReadOnly', 'changes'],
+])('a backup has expired in a storage location that is %s', async (accessMode, effect) => {
+  const status = { phase: 'Completed', ...times, expiration: '2026-11-20T09:30:00Z' };
+  const objects = [
+    velero('Backup', 'hourly', { spec: { includedNamespaces: ['shop'] }, status }),
+    velero('BackupStorageLocation', 'default', { spec: { default: true, accessMode }, status: { phase: 'Available' } }),
+  ];
+  const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
+  expect((await planIn(veleroRestore, input, { objects }, situation)).effect).toBe(effect);
+});
+
+it.each([
+  ['volume was empty so no snapshot was taken', 'blocked'],
+  ['', 'changes'],
+])('the only copy of files in a backup says "%s"', async (message, effect) => {
+  const part = velero('PodVolumeBackup', 'hourly-x', {
+    spec: { pod: { namespace: 'shop' } },
+    status: { phase: 'Completed', message },
+  });
+  const marks = { labels: { 'velero.io/backup-name': 'hourly' }, annotations: { 'velero.io/pvc-name': 'data' } };
+  const objects = [...around, { ...part, metadata: { ...part.metadata, ...marks } }];
+  const input = {
+    namespace: 'shop',
+    volumes: 'restore-data',
+    expect: [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'data' }],
+  };
+  expect((await planIn(veleroRestore, input, { objects }, situation)).effect).toBe(effect);
+});
