@@ -263,10 +263,12 @@ async function workloadsIn(
   const ours = listed.filter(({ label }) => named.has(label));
   const owned = claims.filter((claim) => !listed.some((one) => hasClaim(one, claim)));
   const resources = databases.filter((one) => (one.namespace ?? namespace) === namespace);
-  const idle = resources
-    // a topic or a user has neither a volume nor a pod
-    .filter((one) => one.wantsPods || one.keepsData || owned.some((claim) => isNamedAfter(claim, one)))
-    .filter((one) => !pods.some((pod) => runsFor(pod, one, ours, resources)));
+  const podless = resources.filter((one) => !pods.some((pod) => runsFor(pod, one, ours, resources)));
+  const known = [...owned, ...(podless.length === 0 ? [] : await goneClaimsIn(namespace, listed, kube))];
+  // a topic or a user has neither a volume nor a pod
+  const idle = podless.filter(
+    (one) => one.wantsPods || one.keepsData || known.some((claim) => isNamedAfter(claim, one)),
+  );
   const found = isNamedOnly
     ? workloadFindings(
         namespace,
@@ -284,6 +286,14 @@ async function workloadsIn(
     : connectionFindings({ namespace, workloads: listed, pods, claims }, said, kube);
   const others = await Promise.all([releaseFindings(namespace, said.releases, kube), connections]);
   return [...idle.map((one) => withoutPods(one, namespace)), ...others.flat(), ...found];
+}
+
+/** Claims of no workload that have left a volume, however long ago. An operator that starts later makes them anew, empty. */
+async function goneClaimsIn(namespace: string, workloads: readonly Workload[], kube: KubeReader): Promise<string[]> {
+  const volumes = await kube.facts('v1', 'PersistentVolume', {}, pvFactsOf);
+  return volumes
+    .flatMap(({ phase, claim }) => (phase === 'Released' && claim?.namespace === namespace ? claim.name : []))
+    .filter((claim) => !workloads.some((one) => hasClaim(one, claim)));
 }
 
 /** Operators name pods after their resource. So do charts for its neighbours: `db-web` and the Job `db-migrate` are no pods of `db`. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { KubeObject } from '../../src/ports/read-world.ts';
-import { AFTER, claim, look, volume, wrongIn } from './shop.ts';
+import { pvObject } from '../inventory/objects.ts';
+import { AFTER, BEFORE, claim, disk, look, volume, WELL, wrongIn } from './shop.ts';
 
 const withMetadata = (one: KubeObject, more: object): KubeObject => ({
   ...one,
@@ -19,3 +20,21 @@ it.each([
     expect(wrongIn(found)).toEqual(wrong);
   },
 );
+
+it.each([
+  ['shop/persistence-bus-server-0', [expect.stringContaining('No pod runs for RabbitmqCluster shop/bus')]],
+  ['shop/cache', []],
+])('the operator of a resource has not begun, and %s has left a volume long ago', async (of, wrong) => {
+  const resource = {
+    apiVersion: 'rabbitmq.com/v1beta1',
+    kind: 'RabbitmqCluster',
+    metadata: { name: 'bus', namespace: 'shop' },
+  };
+  const left = {
+    ...pvObject({ name: 'pv-1', claim: of, handle: 'vol-1' }),
+    status: { phase: 'Released', lastPhaseTransitionTime: BEFORE },
+  };
+  const files = [{ path: '/m/bus.yaml', text: JSON.stringify(resource) }];
+  const world = { objects: [...(WELL.objects ?? []), left], volumes: [disk('vol-0'), disk('vol-1')], files };
+  expect(wrongIn(await look(world, ['/m']))).toEqual(wrong);
+});

@@ -111,7 +111,7 @@ export function staleDump({ claim }: Match, { dump }: Bare, { impactAt }: Situat
     effect: 'blocked',
     because: `${pv.name} may have old data of ${name}: the manifests show it as Released${why}`,
     next: [
-      'add a dump of the volume that the claim had last to the manifests, and resume with --accept-definition',
+      'add a dump of the volume that the claim had last to the manifests, and resume with --accept-definition --because "…"',
       `if ${pv.name} is right: --choose ${name}=${pv.name}`,
     ],
     lasting: true,

@@ -42,7 +42,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
       return [
         `see what uses the claim, under "Used By": ${where} describe pvc ${claim.name}`,
         `stop that: ${stop}`,
-        `once its volume has policy Retain (kubectl get pv ${live.volumeName}), delete the claim, and its data stays: ${where} delete pvc ${claim.name}`,
+        `once its volume has policy Retain (kubectl get pv ${live.volumeName}), delete the claim, which then deletes no disk: ${where} delete pvc ${claim.name}`,
         'then run this again, with the same --choose',
       ];
     return [
@@ -60,7 +60,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
       return [
         `${claim.chosen} is chosen, and has no PersistentVolume. Only a step with pv/rebuild makes one`,
         'make it by hand. Copy the PersistentVolume of another member. Change its name, disk and zone, set policy Retain, and remove claimRef: kubectl get pv NAME -o yaml',
-        'or add a step with pv/rebuild before this one, and resume with --accept-definition',
+        'or add a step with pv/rebuild before this one, and resume with --accept-definition --because "…"',
       ];
     if (!taken || !by)
       return [

@@ -65,9 +65,13 @@ function hasStem(claim: string, stem: string | undefined): boolean {
 function remedyOf(maker: Thing, volume: Thing): string {
   if (isKind(maker, '', 'Namespace')) return ', as Argo CD deploys into it by itself: protect-data first';
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
-  return isUnnamed
-    ? ': add a manifest of that claim, for pv/rebuild and pv/rebind'
-    : ': put the claim back on that volume first (pv/rebind)';
+  if (isUnnamed) return ': add a manifest of that claim, for pv/rebuild and pv/rebind';
+  const [namespace, name] = ['namespace', 'name'].map((field) => textAt(volume.object, 'spec', 'claimRef', field));
+  const choice =
+    name === undefined
+      ? ''
+      : `, which takes it with --choose ${namespace ?? ''}/${name}=${volume.object.metadata.name}`;
+  return `: put the claim back on that volume first (pv/rebind${choice})`;
 }
 
 /** A claim that goes with something else, whose disk is kept. Who deletes the claim itself knows that it is gone. */
