@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/model/json.ts';
-import { after, applying, claimed, make, patching } from './objects.ts';
+import { after, applying, claimed, make, patching, scaling } from './objects.ts';
 
 const ASKS = 'PersistentVolumeClaim shop/orders: unknown, maybe';
 const ready = (status: string) => ({ conditions: [{ type: 'Ready', status }] });
@@ -18,10 +18,19 @@ describe.each([
   const shop = deployer('shop', waitsFor('infra'));
   const [infra, suspended] = [deployer('infra', {}), deployer('infra', { suspend: true }, 'True')];
   const resume = patching(suspended, { spec: { suspend: false } });
+  const db = make('apps/v1 StatefulSet infra/db', {
+    spec: { replicas: 2 },
+    status: { replicas: 2, updatedReplicas: 2 },
+  });
+  const queue = make('rabbitmq.com/v1beta1 RabbitmqCluster infra/queue', { spec: { image: 'typo' } });
   const source = make('source.toolkit.fluxcd.io/v1 GitRepository flux-system/infra');
 
   test.each([
     ['is made', [shop], applying(infra, true)],
+    ['no longer waits for health', [shop, infra], patching(infra, { spec: { wait: false } })],
+    ['has a set that gets smaller', [shop, infra, db], scaling(db, 2, 1)],
+    ['has a set that gets larger', [shop, infra, db], scaling(db, 2, 3)],
+    ['has a resource that is mended', [shop, infra, queue], patching(queue, { spec: { image: 'rabbitmq' } })],
     ['is resumed', [shop, suspended], resume],
     ['gets its source', [shop, infra], applying(source, true)],
     ['gets what its health check waits for', [shop, infra], applying(make('v1 Secret infra/login'), true)],

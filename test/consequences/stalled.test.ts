@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { application, listed, prune } from './application.ts';
-import { after, applying, claimed, make, patching } from './objects.ts';
+import { after, applying, claimed, make, patching, scaling } from './objects.ts';
 
 const asks = (claim: string) => [`PersistentVolumeClaim shop/${claim}: unknown, maybe`];
 
@@ -184,4 +184,38 @@ test('a sync may replace a claim that differs from its source', () => {
 test('a backup that is given another phase may be made anew', () => {
   const backup = make('velero.io/v1 Backup velero/old', { status: { phase: 'Completed' } });
   expect(after([backup], patching(backup, { status: { phase: 'New' } }))).toEqual(['Backup velero/old: lost']);
+});
+
+describe('a sync waits until a StatefulSet is healthy, and then prunes a claim', () => {
+  const resources = [listed('PersistentVolumeClaim', 'uploads', { requiresPruning: true })];
+  const setIn = (namespace: string) =>
+    make(`apps/v1 StatefulSet ${namespace}/db`, { spec: { replicas: 2 }, status: { replicas: 2, updatedReplicas: 2 } });
+
+  test.each([
+    ['shop', 'Delete', asks('uploads')],
+    ['shop', 'Retain', []],
+    ['blog', 'Delete', []],
+  ] as const)('a set of %s loses its broken member, policy %s', (namespace, policy, found) => {
+    const objects = [
+      application({ spec: { syncPolicy: prune }, resources }),
+      setIn(namespace),
+      ...claimed('uploads', policy),
+    ];
+    expect(after(objects, scaling(setIn(namespace), 2, 1))).toEqual(found);
+  });
+
+  test.each([
+    ['RollingSync', asks('uploads')],
+    ['AllAtOnce', []],
+  ])('the set is of an earlier Application of an ApplicationSet with %s', (type, found) => {
+    const spec = { strategy: { type }, template: { spec: { syncPolicy: prune } } };
+    const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/all', { spec });
+    const status = { resources: [{ kind: 'StatefulSet', namespace: 'blog', name: 'db' }] };
+    const blog = make('argoproj.io/v1alpha1 Application argocd/blog', { owners: [set], status });
+    const shop = application({ spec: { syncPolicy: {} }, resources });
+    const owned = { ...shop, metadata: { ...shop.metadata, ownerReferences: blog.metadata.ownerReferences ?? [] } };
+    expect(
+      after([set, blog, owned, setIn('blog'), ...claimed('uploads', 'Delete')], scaling(setIn('blog'), 2, 1)),
+    ).toEqual(found);
+  });
 });

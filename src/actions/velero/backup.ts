@@ -200,9 +200,9 @@ function following(
   given: Input,
   name: string,
   { backup, uncopied }: Seen & { readonly backup: KubeObject },
-  { impactAt }: Situation,
+  situation: Situation,
 ): Planned {
-  const other = differenceOf(given, backup, impactAt);
+  const other = differenceOf(given, backup, situation);
   if (other !== undefined)
     return blocked(`there is a backup ${name} already, ${other}`, ['give this one another name in the step ("name")']);
   const phase = textAt(backup, 'status', 'phase') ?? 'New';
@@ -226,7 +226,10 @@ function following(
 }
 
 /** What makes a backup of that name another than the one that is asked for. */
-function differenceOf(given: Input, backup: KubeObject, impactAt: string | undefined): string | undefined {
+function differenceOf(given: Input, backup: KubeObject, { impactAt, target }: Situation): string | undefined {
+  // Velero lists the backups of all clusters that write into one bucket
+  const [maker = target] = backup.metadata.annotations?.['drctl/step']?.split('/') ?? [];
+  if (maker !== target) return `made for target ${maker}`;
   const named = textsAt(backup, 'spec', 'includedNamespaces');
   const held = { namespaces: named.includes('*') ? [] : named };
   const missing = namespacesOf(given).filter((one) =>

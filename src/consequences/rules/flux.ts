@@ -54,7 +54,7 @@ export const flux: ConsequenceRule = {
     const goesOn = isSuspended(was) && !isSuspended(is);
     if (goesOn && is.object.metadata.deletionTimestamp !== undefined) return deleted(is, view);
     if (isOther(was, is) || isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
-    if (!goesOn) return [];
+    if (!goesOn) return isReadySooner(was, is) ? afterReady(is, view) : [];
     // what has been committed meanwhile cannot be read here
     return pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
   },
@@ -91,15 +91,25 @@ function unreadReaders(values: Thing, view: ClusterView): Reaction[] {
  * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
-  const waits = `may delete it: it waits for ${nameOf(deployer)} (dependsOn), and then applies what its source holds now`;
   return [
-    ...dependentsOf(deployer, view).flatMap((one) => [
-      ...doubtsAbout(dataInReach([one], view), `${nameOf(one)} ${waits}`, view),
-      ...doubtElsewhere(one, `it waits for ${nameOf(deployer)}`),
-    ]),
+    ...afterReady(deployer, view),
     ...doubtsAbout(dataInReach([deployer], view), `${nameOf(deployer)} may delete it: ${why}`, view),
     ...doubtElsewhere(deployer, why),
   ];
+}
+
+/** What those may delete that wait until this deployer is Ready. */
+function afterReady(deployer: Thing, view: ClusterView): Reaction[] {
+  const why = `it waits for ${nameOf(deployer)} (dependsOn), and then applies what its source holds now`;
+  return dependentsOf(deployer, view).flatMap((one) => [
+    ...doubtsAbout(dataInReach([one], view), `${nameOf(one)} may delete it: ${why}`, view),
+    ...doubtElsewhere(one, why),
+  ]);
+}
+
+/** `wait` and `timeout` change nothing of what it deploys. But after any change it tries again, and may be Ready. */
+function isReadySooner(was: Thing, is: Thing): boolean {
+  return !isSuspended(is) && !isDeepStrictEqual(was.object['spec'], is.object['spec']);
 }
 
 /** What a program does that did not run for a while. */

@@ -23,6 +23,8 @@ export interface HeldBack {
   readonly claim?: string;
   /** It waits for something to go, so the end of a pod may be enough. */
   readonly byEnds?: boolean;
+  /** It waits until workloads are healthy, so any change of one may be enough: fewer members, for example. */
+  readonly byHealth?: boolean;
 }
 
 const ROLLOUT = 'a rollout or a scale-down';
@@ -89,7 +91,9 @@ function toBePruned(view: ClusterView): HeldBack[] {
   return view.ofKind('argoproj.io', 'Application').flatMap((application) => {
     const { object } = application;
     const resources = listAt(object, 'status', 'resources');
+    const set = rollingSetOf(application, view);
     const prunes = [
+      fieldOf(set?.object, 'spec', 'template', 'spec', 'syncPolicy', 'automated', 'prune'),
       fieldOf(object, 'spec', 'syncPolicy', 'automated', 'prune'),
       fieldOf(object, 'operation', 'sync', 'prune'),
     ].includes(true);
@@ -98,12 +102,26 @@ function toBePruned(view: ClusterView): HeldBack[] {
       ({ prunable, seen, thing }) => prunable && seen && !isKept(thing, 'Prune'),
     );
     const going = pruned.flatMap(({ thing }) => [thing, ...goesWith(thing, view)]);
-    const namespaces = namespacesOf([application, ...going]);
+    const namespaces = namespacesOf([application, ...going, ...(set ? view.ownedBy(set.object.metadata.uid) : [])]);
     const why = 'It has left the source, and that sync prunes it. protect-data stops Argo CD';
     // the next wave waits until the last one is gone
     const byEnds = going.some(isTerminating);
-    return going.map((thing) => ({ thing, namespaces, stuck: `a sync of ${nameOf(application)}`, why, byEnds }));
+    return going.map((thing) => ({
+      thing,
+      namespaces,
+      stuck: `a sync of ${nameOf(application)}`,
+      why,
+      byEnds,
+      byHealth: true,
+    }));
   });
+}
+
+/** Such a set syncs its Applications itself, each step once those of the step before are healthy (argo-cd docs, "Progressive Syncs"). */
+function rollingSetOf({ object }: Thing, view: ClusterView): Thing | undefined {
+  return (object.metadata.ownerReferences ?? [])
+    .flatMap(({ uid }) => view.withUid(uid) ?? [])
+    .find((owner) => textAt(owner.object, 'spec', 'strategy', 'type') === 'RollingSync');
 }
 
 /** Argo CD deletes what an Application deployed wave by wave, and waits while anything of it is Terminating (`finalizeApplicationDeletion`). */
@@ -130,7 +148,13 @@ function behindDependencies(view: ClusterView): HeldBack[] {
       dependentsOf(failing, view).flatMap((waiting) => {
         const why = `That waits for ${nameOf(failing)} (dependsOn), and may then delete it. protect-data stops Flux`;
         const namespaces = namespacesOfFlux(failing);
-        return dataInReach([waiting], view).map((thing) => ({ thing, namespaces, stuck: nameOf(waiting), why }));
+        return dataInReach([waiting], view).map((thing) => ({
+          thing,
+          namespaces,
+          stuck: nameOf(waiting),
+          why,
+          byHealth: true,
+        }));
       }),
     );
 }

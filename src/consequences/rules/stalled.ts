@@ -41,7 +41,20 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   // to delete the stuck pod is the usual cure
   if (!is)
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
-  return mayGoOn(event, is) ? askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is) : [];
+  if (mayGoOn(event, is)) return askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is);
+  return was && mayHeal(was, is)
+    ? askedAbout(
+        heldBackIn(view).filter(({ byHealth }) => byHealth),
+        is,
+      )
+    : [];
+}
+
+/** Argo CD and Flux also ask the resources of operators whether they are healthy. */
+function mayHeal(was: Thing, { object }: Thing): boolean {
+  const { apiVersion, kind, spec } = object;
+  const hasHealth = ROLLED_OUT.has(kind) || (isCustom(apiVersion, kind) && !isCalm(apiVersion, kind));
+  return hasHealth && !isDeepStrictEqual(was.object['spec'], spec);
 }
 
 function perhapsPruned(view: ClusterView): HeldBack[] {
