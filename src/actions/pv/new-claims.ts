@@ -1,6 +1,6 @@
 import type { ExpectedClaim, OwnVolume, Problem } from '../../inventory/candidate.ts';
 import type { Match } from '../../inventory/match.ts';
-import { isNewer } from '../../inventory/new-volumes.ts';
+import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
 import {
   ownsClaim,
@@ -181,7 +181,8 @@ export function oldAndNew(
     ...(hasNewer ? [idOf(newer)] : []),
   ]);
   const columns = ['claim', 'size', 'OLD volume', ...(hasNewer ? ['NEW volume'] : [])];
-  const title = 'OLD: from before the incident';
+  const isCopy = matches.some(({ own }) => own?.cloud && isRestored(own.cloud, when));
+  const title = `OLD: from before the incident${isCopy ? ', or made from a snapshot' : ''}`;
   const since = '. NEW: made since; its data is kept, not used';
   return rows.length === 0 ? [] : [{ title: `${title}${hasNewer ? since : ''}`, columns, rows }];
 }

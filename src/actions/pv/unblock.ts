@@ -23,6 +23,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
           'look for a backup: velero backup get',
           'look for CSI snapshots, which outlive their namespace: kubectl get volumesnapshotcontents',
           snapshotsOf(match.claim.namespace),
+          `if you know a snapshot that has no tags: --choose ${match.claim.namespace}/${match.claim.name}=SNAPSHOT`,
         ],
   'two-volumes': chooseLines,
   held: ({ claim }) => [showLine('pvc', undefined, claim.namespace)],
@@ -85,9 +86,12 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   'volume-gone': ({ own, live, claim }) => {
     const drop = `kubectl delete pv ${own?.pv.name ?? 'NAME'}`;
     const look = snapshotsLine([own?.pv.handle ?? 'vol-…']);
-    if (!live || live.terminating) return [look, `if the disk is gone for good: ${drop}`];
+    const name = own?.pv.name ?? 'NAME';
+    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it among the manifests: kubectl get pv ${name} -o yaml > ${name}.yaml`;
+    if (!live || live.terminating) return [look, save, `if the disk is gone for good: ${drop}`];
     return [
       look,
+      save,
       `if the disk is gone for good, stop what uses the claim, and delete it: kubectl delete pvc -n ${claim.namespace} ${claim.name}`,
       `then its PersistentVolume; drctl looks for snapshots when you resume: ${drop}`,
     ];

@@ -1,5 +1,7 @@
-import type { Operator } from './operator.ts';
-import { byName } from './by-name.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+import { listAt, numberAt, textAt, textsAt } from '../fields.ts';
+import type { Operator, Storage } from './operator.ts';
+import { byName, numbered } from './by-name.ts';
 
 /**
  * One StatefulSet for each nodeSet, which finds its claims by name. The resource must have the same nodeSets as before
@@ -12,4 +14,29 @@ export const elastic: Operator = {
   resource: 'elasticsearches',
   pause: { field: 'eck.k8s.elastic.co/managed', value: 'false' },
   marksOf: byName((name) => `elasticsearch-data-${name}-es-.+-`),
+  allClaimsOf: (database) => listAt(database, 'spec', 'nodeSets').flatMap((set) => claimsOf(database, set)),
+  storageOf,
 };
+
+const DATA = 'elasticsearch-data';
+
+/** A node set that keeps nothing has a volume of that name in its pod, mostly an emptyDir (ECK docs, "Volume claim templates"). */
+function claimsOf({ metadata }: KubeObject, set: unknown): string[] {
+  const keepsNothing = listAt(set, 'podTemplate', 'spec', 'volumes').some((one) => textAt(one, 'name') === DATA);
+  const stem = `${DATA}-${metadata.name}-es-${textAt(set, 'name') ?? ''}-`;
+  return keepsNothing ? [] : numbered(stem, numberAt(set, 'count'));
+}
+
+function storageOf(database: KubeObject, claim: string): Storage | undefined {
+  const set = listAt(database, 'spec', 'nodeSets').find((one) => claimsOf(database, one).includes(claim));
+  if (set === undefined) return undefined;
+  const template = listAt(set, 'volumeClaimTemplates').find((one) => textAt(one, 'metadata', 'name') === DATA);
+  const [modes, storageClass] = [
+    textsAt(template, 'spec', 'accessModes'),
+    textAt(template, 'spec', 'storageClassName'),
+  ];
+  return {
+    accessModes: modes.length > 0 ? modes : ['ReadWriteOnce'],
+    ...(storageClass !== undefined && { storageClass }),
+  };
+}

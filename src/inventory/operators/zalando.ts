@@ -1,6 +1,8 @@
-import { numberAt } from '../fields.ts';
+import { numberAt, textAt } from '../fields.ts';
 import type { Operator } from './operator.ts';
 import { byName, numbered } from './by-name.ts';
+
+const marksOf = byName((name) => `pgdata-${name}-`);
 
 /**
  * Its StatefulSet has the name of the postgresql object and finds its claims by name; Patroni finds the primary. Without a
@@ -13,7 +15,16 @@ export const zalando: Operator = {
   kind: 'postgresql',
   resource: 'postgresqls',
   pause: { field: 'acid.zalan.do/controller', value: 'paused-by-drctl' },
-  marksOf: byName((name) => `pgdata-${name}-`),
+  marksOf,
   allClaimsOf: (database) =>
     numbered(`pgdata-${database.metadata.name}-`, numberAt(database, 'spec', 'numberOfInstances')),
+  storageOf(database, claim) {
+    const storageClass = textAt(database, 'spec', 'volume', 'storageClass');
+    return (
+      marksOf(database, claim) && {
+        accessModes: ['ReadWriteOnce'],
+        ...(storageClass !== undefined && { storageClass }),
+      }
+    );
+  },
 };
