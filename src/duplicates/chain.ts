@@ -1,6 +1,6 @@
 import { normalize } from 'node:path/posix';
 import { deploymentsOf, labelOf } from './deployments.ts';
-import type { Manifest } from './manifest.ts';
+import type { Manifest, Owner } from './manifest.ts';
 import { sourceOf } from './rivals.ts';
 
 /** Undefined where nobody in the input deploys it. */
@@ -19,13 +19,21 @@ export function ownersAmong(manifests: readonly Manifest[]): OwnerOf {
       known.set(name, namesakes);
     }
   }
-  return ({ file, madeBy, owner }) => {
+  return ({ root, file, madeBy, owner }) => {
     // `Application x (apps/web)` is one of several that a list makes
     const name = madeBy === undefined ? (owner?.label.replace(/ \(.*\)$/, '') ?? '') : `${file}\0${madeBy}`;
     const namesakes = known.get(name) ?? [];
-    // each cluster may have an owner of that name
-    return namesakes.length > 1 ? (namesakes.find((one) => reads(one, file)) ?? namesakes[0]) : namesakes[0];
+    if (namesakes.length < 2) return namesakes[0];
+    // each cluster may have an owner of that name, and a file of a base lies in the folder of none
+    const own = namesakes.filter((one) => one.root === root && deploysAs(one, owner));
+    const likely = own.length > 0 ? own : namesakes;
+    return likely.find((one) => reads(one, file)) ?? likely[0];
   };
+}
+
+function deploysAs(deployer: Manifest, owner: Owner | undefined): boolean {
+  const placeOf = (one: Owner | undefined): string => [one?.home, one?.cluster, one?.server, one?.begins].join('\0');
+  return deploymentsOf(deployer).some((deployment) => placeOf(deployment.owner) === placeOf(owner));
 }
 
 function reads(owner: Manifest, file: string): boolean {

@@ -33,14 +33,15 @@ export function compareIdentities(
   const added = [...later].flatMap(([key, [first]]) => (earlier.has(key) || !first ? [] : [first]));
   const all = pairs(removed, added);
   const leaves = leavingAmong(after, surroundings);
-  const elsewhere = new Set(all.filter((one) => keepsName(one, surroundings) && leaves(one)).map((one) => one.before));
+  const leaving = new Set(all.filter((one) => keepsName(one, surroundings) && leaves(one)));
+  const elsewhere = new Set([...leaving].filter((one) => !isSwitchedOff(one)).map((one) => one.before));
   // the new manifest has no deployer, so no new object is made
   const isPutAside = (one: Move): boolean =>
     isManaged(one.before.owner) &&
     !isManaged(one.after.owner) &&
     !one.after.unrendered &&
     !keepsName(one, surroundings);
-  const paired = all.filter((one) => !elsewhere.has(one.before) && !isPutAside(one));
+  const paired = all.filter((one) => !leaving.has(one) && !isPutAside(one));
   const gone = new Set(paired.map((one) => one.before));
   return {
     moved: paired.filter((one) => !keepsName(one, surroundings)),
@@ -50,6 +51,12 @@ export function compareIdentities(
       ours.flatMap((one) => (earlier.get(key) ?? []).map((was) => ({ before: was, after: one }))),
     ),
   };
+}
+
+/** Its Kustomization still lies in the folder of the cluster, and nothing deploys that any more. So it has come to no other cluster. */
+function isSwitchedOff({ before: { owner: from }, after: { owner: to } }: Move): boolean {
+  const isLoose = to?.tool === 'flux' && to.parent === undefined && to.begins === undefined;
+  return isLoose && from?.home === to.home && from.server === to.server;
 }
 
 /**

@@ -41,3 +41,37 @@ spec: {sync: {kind: GitRepository, path: '\${FLUX_PATH}'}}
   expect(report.duplicates).toEqual([]);
   expect(JSON.stringify(report.notSeen)).toContain('FLUX_PATH');
 });
+
+describe.each(['dev', 'prod', 'staging'])('three clusters use one base, and a second claim comes to %s', (name) => {
+  const cluster = (one: string): Files => ({
+    [`clusters/${one}/flux-system/gotk-sync.yaml`]: flux('flux-system', `./clusters/${one}`),
+    [`clusters/${one}/apps.yaml`]: flux('apps', `./apps/${one}`),
+    [`apps/${one}/kustomization.yaml`]: 'resources: [../base]\n',
+  });
+  const files = {
+    ...cluster('dev'),
+    ...cluster('prod'),
+    ...cluster('staging'),
+    'apps/base/kustomization.yaml': 'resources: [claim.yaml]\n',
+    'apps/base/claim.yaml': claim,
+  };
+
+  it.each<[string, Files]>([
+    ['its first Kustomization', { [`clusters/${name}/claim.yaml`]: claim }],
+    ['a sibling', { [`clusters/${name}/infra.yaml`]: flux('infra', './infra'), 'infra/claim.yaml': claim }],
+  ])('through %s', async (_, more) => {
+    const { duplicates } = await reportOf({ ...files, ...more });
+    expect(duplicates.map(({ certainty }) => certainty)).toEqual(['duplicate']);
+  });
+});
+
+it('what is switched off within the folder of its cluster is deleted, and goes to no other cluster', async () => {
+  const cluster = (name: string, folder: string): Files => ({
+    [`clusters/${name}/boot/flux-system/gotk-sync.yaml`]: flux('flux-system', `./clusters/${name}/boot`),
+    [`clusters/${name}/${folder}/shop.yaml`]: flux('shop', './base'),
+  });
+  const rest = { ...cluster('b', 'boot'), 'base/claim.yaml': claim };
+  const { changes } = await changeOf({ ...rest, ...cluster('a', 'boot') }, { ...rest, ...cluster('a', 'off') });
+  expect(JSON.stringify(changes?.pruned)).toContain('PersistentVolumeClaim');
+  expect(JSON.stringify(changes?.pruned)).not.toContain('another cluster');
+});
