@@ -123,6 +123,8 @@ spec:
 
   write(claim: string, data: Data): void {
     const { content } = this.place.sandbox.cloud.volume(this.#diskIdOf(claim) ?? '');
+    // a node formats a disk that has no filesystem
+    content.filesystem = 'ext4';
     content.files = { identity: claim, 'cluster-id': data };
   }
 

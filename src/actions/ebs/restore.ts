@@ -334,7 +334,7 @@ function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation:
   if (!chosen?.cloud) return [];
   const [later] = rivalsOf(chosen, claim, snapshots, situation);
   return later
-    ? [`${later.id} has newer data of ${claim.namespace}/${claim.name} than the volume that was chosen`]
+    ? [`${later.id} may have newer data of ${claim.namespace}/${claim.name} than the volume that was chosen`]
     : [];
 }
 

@@ -8,6 +8,7 @@ import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { isOwnCopy } from '../ebs/own-copies.ts';
+import { strippedOf } from '../kube/strip.ts';
 
 /** One that a claim could have, if it had a PersistentVolume. */
 export interface Bare {
@@ -50,7 +51,32 @@ export function dumpedIn(
 
 interface Sources {
   readonly dumped: readonly KubeObject[];
+  readonly movedAway: ReadonlyMap<string, string>;
   readonly survey: Survey;
+}
+
+/** By the id of a disk: the claim of another namespace that the manifests give it to. Tags still name the claim for which a disk was made. */
+export function movedAwayIn(dumped: readonly KubeObject[], namespace: string): ReadonlyMap<string, string> {
+  return new Map(
+    dumped.map(pvFactsOf).flatMap(({ handle, claim }) => {
+      const id = ec2VolumeIdOf(handle);
+      return id !== undefined && claim && claim.namespace !== namespace
+        ? [[id, `${claim.namespace}/${claim.name}`]]
+        : [];
+    }),
+  );
+}
+
+/** One sentence about the first such disk that has the tags of one of these claims, and that nobody has chosen for it. */
+export function movedAwayText(matches: readonly Match[], movedAway: ReadonlyMap<string, string>): string | undefined {
+  const [text] = matches.flatMap(({ claim: { namespace, name, chosen }, candidates }) =>
+    candidates.flatMap(({ cloud: { id = '' } = {} }) =>
+      movedAway.has(id) && id !== chosen
+        ? `${id} has the tags of claim ${namespace}/${name}, but the manifests give it to ${movedAway.get(id) ?? ''}. It may have the data of that one, so this step leaves it alone`
+        : [],
+    ),
+  );
+  return text;
 }
 
 /**
@@ -59,7 +85,7 @@ interface Sources {
  */
 export function barestOf(
   { claim, candidates, setAside }: Match,
-  { dumped, survey: { cloud, volumes, strayed = [] } }: Sources,
+  { dumped, movedAway, survey: { cloud, volumes, strayed = [] } }: Sources,
   situation: Situation,
 ): { readonly only?: Bare; readonly several?: readonly string[] } {
   const { impactAt } = situation;
@@ -77,7 +103,8 @@ export function barestOf(
     return disk ? [{ dump, disk }] : cloud && ec2VolumeIdOf(handle) !== undefined ? [] : [{ dump }];
   });
   const known = new Set(dumps.map(({ disk }) => disk?.id));
-  const all = [...dumps, ...disks.filter(({ id }) => !known.has(id)).map((disk): Bare => ({ disk }))];
+  const tagged = disks.filter(({ id }) => !known.has(id) && (id === chosen || !movedAway.has(id)));
+  const all = [...dumps, ...tagged.map((disk): Bare => ({ disk }))];
   if (chosen !== undefined) {
     // a person may know of any disk whose it is, also without a tag
     const isUsed = (id: string): boolean => [...volumes, ...strayed].some(({ handle }) => handle === id);
@@ -147,4 +174,12 @@ export function earlierIn(
       return name ? [[name, one] as const] : [];
     }),
   );
+}
+
+/** A dumped PersistentVolume, kept and reserved for its claim. One that is written by hand often names no claim: its claim names it. */
+export function keptOf(dump: KubeObject, { namespace, name }: ExpectedClaim): KubeObject {
+  const stripped = strippedOf(dump);
+  const { spec } = stripped as unknown as { readonly spec: object };
+  const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name };
+  return { ...stripped, spec: { claimRef, ...spec, persistentVolumeReclaimPolicy: 'Retain' } };
 }

@@ -16,12 +16,21 @@ import type { CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { commandLine } from '../../model/quote.ts';
 import { isOwnCopy, rehearsedText } from '../ebs/own-copies.ts';
-import { strippedOf } from '../kube/strip.ts';
 import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
-import { barestOf, earlierIn, type Bare, dumpedIn, volumeIn, staleDump } from './bare-disks.ts';
+import {
+  barestOf,
+  earlierIn,
+  keptOf,
+  type Bare,
+  dumpedIn,
+  movedAwayIn,
+  movedAwayText,
+  volumeIn,
+  staleDump,
+} from './bare-disks.ts';
 import {
   blockedByLife,
   blockedByMachine,
@@ -38,6 +47,8 @@ interface Seen {
   readonly expected: readonly ExpectedClaim[];
   /** PersistentVolumes that the manifests have and the cluster has not. */
   readonly dumped: readonly KubeObject[];
+  /** By the id of a disk: the claim of another namespace that the manifests give it to. */
+  readonly movedAway: ReadonlyMap<string, string>;
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly classes: readonly ClassFacts[];
@@ -109,6 +120,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
     dumped,
+    movedAway: movedAwayIn(dumped, given.namespace),
     now: targetTime(world),
     databases,
     classes,
@@ -164,8 +176,16 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const disks = options.map(({ match, only }) => ({ claim: match.claim, disk: (only?.disk ?? match.own?.cloud)?.id }));
   const replaced = askAboutCopy(disks, seen.replacements);
   if (replaced) return replaced;
+  const moved = movedAwayText(
+    options.map(({ match }) => match),
+    seen.movedAway,
+  );
   if (found.length === 0)
-    return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume` };
+    return {
+      effect: 'satisfied',
+      because: `no disk of ${given.namespace} waits for a PersistentVolume`,
+      ...mindOf(moved),
+    };
   const lives = blockedByLife(seen.used, situation);
   if (lives) return lives;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
@@ -194,6 +214,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
         found.flatMap(({ bare }) => (bare.dump ? [] : (bare.disk ?? []))),
         situation,
       ),
+      moved,
       unseenText(found),
       unclearText(found, seen.survey, situation),
     ),
@@ -343,14 +364,6 @@ function manifestOf(
     ...(claim.storageClass === undefined && storageClass !== undefined && { storageClass }),
   };
   return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, earlier.get(claim.name));
-}
-
-/** One that is written by hand often names no claim: its claim names it. */
-function keptOf(dump: KubeObject, { namespace, name }: ExpectedClaim): KubeObject {
-  const stripped = strippedOf(dump);
-  const { spec } = stripped as unknown as { readonly spec: object };
-  const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name };
-  return { ...stripped, spec: { claimRef, ...spec, persistentVolumeReclaimPolicy: 'Retain' } };
 }
 
 function itemOf({ claim }: Match, manifest: KubeObject, { endpoint }: Situation): Item {

@@ -104,7 +104,7 @@ describe('ebs/restore', () => {
     expect(changesIn(await choose('snap-new'))).toMatchObject([{ body: { snapshotId: 'snap-new' } }]);
     expect(await choose('vol-0')).toMatchObject({
       effect: 'satisfied',
-      lost: expect.stringContaining('snap-new has newer data of shop/data-kafka-0') as string,
+      lost: expect.stringContaining('snap-new may have newer data of shop/data-kafka-0') as string,
     });
     // the volume is younger than that life, or was in use until the disaster
     const young = [ec2VolumeFor('vol-0', 'data-kafka-0', { createTime: '2026-11-20T04:00:00Z' })];

@@ -39,6 +39,16 @@ it('lets two claims swap their disks, and says that a person chose them', async 
   expect(JSON.stringify(planned)).toContain('your choice');
 });
 
+it('leaves a disk alone that has the tags of a claim, and that the manifests give to another namespace', async () => {
+  const dump = JSON.stringify(pvObject({ name: 'pv-moved', claim: 'prod/a', handle: 'vol-a', phase: 'Bound' }));
+  const moved = { ...world, files: [...world.files, { path: '/runbooks/m/pvs.yaml', text: dump }] };
+  const plan = (choices = {}) => planIn(pvRebuild, { namespace: 'shop', manifests: 'm' }, moved, { choices });
+  const planned = await plan();
+  expect(changesIn(planned)).toMatchObject([{ after: { spec: { csi: { volumeHandle: 'vol-b' } } } }]);
+  expect(planned).toMatchObject({ mind: expect.stringContaining('the manifests give it to prod/a') as string });
+  expect(changesIn(await plan({ 'shop/a': 'vol-a' }))).toHaveLength(2);
+});
+
 describe('PersistentVolumes in the manifests, without a cloud', () => {
   const volume = (name: string, claim?: string, phase?: string, creationTimestamp = '2026-01-01T00:00:00Z') => ({
     apiVersion: 'v1',
