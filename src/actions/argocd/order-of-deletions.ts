@@ -36,7 +36,7 @@ export function cascadesLeft(applications: readonly ApplicationFacts[]): string 
   return names.length === 0 ? '' : `. Until you answer, the deletion of Application ${names.join(', ')} goes on`;
 }
 
-/** Kubernetes takes no deletion back. So the freeze can only let such an Application go without what it has deployed. */
+/** Nobody can cancel a deletion. So the Application goes, and the freeze keeps only what it has deployed. */
 export function goneAfterwards(applications: readonly ApplicationFacts[]): string | undefined {
   const names = applications.filter((one) => one.terminating && one.cascades).map(({ name }) => name);
   return names.length === 0

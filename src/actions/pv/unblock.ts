@@ -70,7 +70,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
       ];
     return [
       `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`,
-      `if the disk is right there, ${claim.name} of ${claim.namespace} has none: take it out of the manifests, and resume with --accept-definition --because "…"`,
+      `if the disk belongs to ${by.namespace}/${by.name}, then ${claim.namespace}/${claim.name} has no disk. Take that claim out of the manifests, and resume with --accept-definition --because "…"`,
       `once that claim is gone: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`,
     ];
   },

@@ -1,8 +1,10 @@
 import { type ClaimFacts, claimFactsOf } from '../../inventory/claim.ts';
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { type PodFacts, podFactsOf, stopLine } from '../../inventory/workloads.ts';
 import type { Planned } from '../../model/action.ts';
 import { retainAllLine } from '../../model/retain-line.ts';
 import type { KubeReader } from '../../ports/read-world.ts';
+import { dyingWith } from './survivors.ts';
 
 /** A claim that is being deleted, and the pods that keep it until they end. */
 export interface LeavingClaim {
@@ -25,13 +27,22 @@ export async function leavingClaims(
   }));
 }
 
-/** Velero makes no claim while the old one is there. Undefined where none is. */
-export function heldUpBy(leaving: readonly LeavingClaim[]): Planned | undefined {
+/**
+ * Velero makes no claim while the old one is there. Undefined where none is. `old` are the volumes from before the disaster: the step never
+ * waits while one of them goes with its claim.
+ */
+export function heldUpBy(leaving: readonly LeavingClaim[], old: readonly PvFacts[]): Planned | undefined {
   const used = leaving.filter(({ users }) => users.length > 0);
   const [first] = used.length > 0 ? used : leaving;
   if (!first) return undefined;
   const { namespace, name, finalizers } = first.claim;
   if (used.length === 0) {
+    const volumes = new Set(leaving.map(({ claim }) => claim.volumeName));
+    const dying = dyingWith(
+      `claim ${name}${leaving.length > 1 ? ` (and ${leaving.length - 1} more)` : ''}`,
+      old.filter((one) => volumes.has(one.name)),
+    );
+    if (dying) return dying;
     const because = `waits for the old claim ${name} to be gone; it is held by ${finalizers.join(', ') || 'nothing'}`;
     return { effect: 'changes', items: [{ key: name, changes: [], ready: 0, because }] };
   }

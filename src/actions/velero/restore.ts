@@ -198,7 +198,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const given = { ...written, backup: situation.backup ?? written.backup };
   const missing = expectedClaims(given).filter((name) => seen.missing.includes(`PersistentVolumeClaim ${name}`));
   const refused =
-    heldUpBy(seen.leaving) ??
+    heldUpBy(seen.leaving, oldSurvivors(given, seen, situation)) ??
     fromAnother(given, seen, situation) ??
     uselessBackup(given, seen, situation) ??
     againstChoice(given, seen.claims, missing, situation);
@@ -251,7 +251,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const { terminating, heldBy } = namespaceStateOf(seen.place);
   // Velero would fail each object
   if (terminating) {
-    const dying = dyingWith(given.namespace, oldSurvivors(given, seen, situation));
+    const dying = dyingWith(`namespace ${given.namespace}`, oldSurvivors(given, seen, situation));
     if (dying) return dying;
     const because = `waits for the old namespace ${given.namespace} to be gone${heldBy === '' ? '' : `: ${heldBy}`}`;
     return { effect: 'changes', items: [{ key: `Namespace ${given.namespace}`, changes: [], ready: 0, because }] };

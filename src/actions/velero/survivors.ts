@@ -87,13 +87,13 @@ function leftOver(unused: readonly PvFacts[], evidence: Evidence): Planned {
   };
 }
 
-/** Blocked where old volumes go with a namespace that is being deleted. To wait for that would lose what no backup has. */
-export function dyingWith(namespace: string, survivors: readonly PvFacts[]): Planned | undefined {
+/** Blocked where old volumes go with `what`, a namespace or claim that is being deleted. To wait for that would lose what no backup has. */
+export function dyingWith(what: string, survivors: readonly PvFacts[]): Planned | undefined {
   const names = survivors.flatMap(({ name, policy }) => (policy === 'Retain' ? [] : name));
   if (names.length === 0) return undefined;
   return {
     effect: 'blocked',
-    because: `namespace ${namespace} is being deleted, and takes along ${counted(names.length, 'volume')} that may have newer data than any backup`,
+    because: `${what} is being deleted, and takes along ${counted(names.length, 'volume')} that may have newer data than any backup`,
     next: [`keep the disks NOW, before anybody removes a finalizer: ${retainLine(...names)}`],
   };
 }

@@ -98,7 +98,7 @@ function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
   ];
 }
 
-/** What those may delete that wait until this deployer is Ready. */
+/** Other deployers may wait until this one is Ready. Returns what they may then delete. */
 function afterReady(deployer: Thing, view: ClusterView): Reaction[] {
   const why = `it waits for ${nameOf(deployer)} (dependsOn), and then applies what its source holds now`;
   return dependentsOf(deployer, view).flatMap((one) => [

@@ -186,3 +186,26 @@ it.each([
   };
   expect((await planIn(veleroRestore, input, { objects }, situation)).effect).toBe(effect);
 });
+
+it.each([
+  ['Delete', 'blocked'],
+  ['Retain', 'changes'],
+])(
+  'only a finalizer holds a deleted claim, and its volume with policy %s still has all data',
+  async (policy, effect) => {
+    const claim = claimObject({ volumeName: 'pv-0', uid: 'old-uid' });
+    const ending = { ...claim, metadata: { ...claim.metadata, deletionTimestamp: '2026-11-20T10:01:00Z' } };
+    const planned = await planIn(
+      veleroRestore,
+      {
+        namespace: 'shop',
+        volumes: 'restore-data',
+        expect: [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'data-kafka-0' }],
+      },
+      { objects: [...around, namespaceObject(), ending, pvObject({ phase: 'Bound', policy })], volumes: [ec2Volume()] },
+      situation,
+    );
+    expect(planned.effect).toBe(effect);
+    expect(JSON.stringify(planned).includes('kubectl patch pv pv-0')).toBe(policy === 'Delete');
+  },
+);
