@@ -1,5 +1,6 @@
 import type { JsonObject } from '../model/json.ts';
 import type { CloudVolume } from '../ports/disks.ts';
+import { isMadeAfter } from './lately.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import type { AttachmentFacts } from './survey.ts';
 import { namesOfVolume } from './volume-handle.ts';
@@ -47,14 +48,16 @@ export interface Candidate {
 }
 
 /**
- * Whether a person means this one: by EC2 id, by handle or name of its PersistentVolume, or by the snapshot that it was made from. A copy that
- * another claim has written to is no longer that snapshot.
+ * Whether a person means this one: by EC2 id, by handle or name of its PersistentVolume, or by the snapshot that it was made from. A copy is no
+ * longer that snapshot if another claim has it, or if it is from before the incident start: somebody may have written to it.
  */
 export function isNamed(
   { pv, cloud, under }: Pick<Candidate, 'pv' | 'cloud' | 'under'>,
   chosen: string | undefined,
+  impactAt?: string,
 ): boolean {
-  const names = [...(pv ? namesOfVolume(pv) : []), cloud?.id, under?.claim ? undefined : cloud?.snapshotId];
+  const isUsed = under?.claim !== undefined || (impactAt !== undefined && !isMadeAfter(cloud?.createTime, impactAt));
+  const names = [...(pv ? namesOfVolume(pv) : []), cloud?.id, isUsed ? undefined : cloud?.snapshotId];
   return chosen !== undefined && names.includes(chosen);
 }
 

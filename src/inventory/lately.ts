@@ -25,3 +25,11 @@ export function isMadeAfter(time: string | undefined, start: string | undefined)
   const began = Date.parse(start ?? '');
   return Date.parse(time ?? '') > (began % 1_000 === 0 ? began + 999 : began);
 }
+
+/** Kubernetes cuts its times off to whole seconds. */
+export const SECOND = 1_000;
+
+/** Whether the claim may have left this volume before the disaster. Of a Released one without a time, nothing tells that it has not. */
+export function mayBeGivenUp({ phase, phaseSince = '' }: PvFacts, impactAt = ''): boolean {
+  return phase === 'Released' && !(Date.parse(phaseSince) + SECOND > Date.parse(impactAt));
+}

@@ -1,7 +1,7 @@
 import type { CloudSnapshot } from '../ports/disks.ts';
 import type { Candidate, ExpectedClaim } from './candidate.ts';
 import { isOfOldVolume } from './copies.ts';
-import { isMadeAfter, RECENT } from './lately.ts';
+import { isMadeAfter, RECENT, SECOND } from './lately.ts';
 import { isRestored } from './new-volumes.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
@@ -39,8 +39,6 @@ export function laterCopies(
     return isIts && isOther && Date.parse(snapshot.startTime) > known && isOfOldVolume(snapshot, snapshots, impactAt);
   });
 }
-
-const SECOND = 1_000;
 
 /** In milliseconds since the epoch, as far as anything tells; 0 of one that no claim had any more when the disaster began. */
 function lastUse({ pv, cloud }: Candidate, snapshots: readonly CloudSnapshot[], impactAt = ''): number {

@@ -79,7 +79,8 @@ interface When {
 function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: When): Omit<Match, 'unasked'> {
   const candidates = candidatesOf(claim, indexed);
   const live = indexed.live.get(`${claim.namespace}/${claim.name}`);
-  const chosen = claim.chosen === undefined ? [] : candidates.filter((one) => isNamed(one, claim.chosen));
+  const chosen =
+    claim.chosen === undefined ? [] : candidates.filter((one) => isNamed(one, claim.chosen, when.impactAt));
   const setAside = candidates.filter(
     (one) =>
       !chosen.includes(one) &&

@@ -79,9 +79,9 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
           : `no PersistentVolume names claim ${name}. No cloud was asked: if its disks are in EC2, give the target a region`,
       },
     ];
-  const named = candidates.find((one) => isNamed(one, claim.chosen));
+  const named = candidates.find((one) => isNamed(one, claim.chosen, impactAt));
   if (claim.chosen !== undefined && !named) return [notFree(claim.chosen, claim, survey)];
-  const over = candidates.flatMap((one) => (isNamed(one, claim.chosen) ? (one.pv?.name ?? []) : []));
+  const over = candidates.flatMap((one) => (isNamed(one, claim.chosen, impactAt) ? (one.pv?.name ?? []) : []));
   if (over.length > 1)
     return [
       {

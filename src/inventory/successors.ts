@@ -5,31 +5,41 @@ import { ownerOf } from './match.ts';
 /** To encrypt a disk, people copy its snapshot. Few copy it more often than this. */
 const COPIES = 3;
 
-/**
- * By the id of a disk: the last copy of it that may have taken its place before the disaster. The way from a copy to its disk leads over
- * snapshots. Where one of them was deleted, the copy is not found.
- */
-export async function successorsOf(
-  disks: readonly CloudVolume[],
-  cloud: CloudReader,
-  since: string | undefined,
-): Promise<ReadonlyMap<string, string>> {
-  const free = disks.length === 0 ? [] : await cloud.volumes({ isFree: true });
+export interface LooseCopy {
+  readonly copy: CloudVolume;
+  /** The snapshots through which the data came to it, the last one first. Where one of them was deleted, the way ends. */
+  readonly way: readonly CloudSnapshot[];
+}
+
+/** All of the account, the oldest first. */
+export async function looseCopies(cloud: CloudReader, since: string | undefined): Promise<LooseCopy[]> {
+  const free = await cloud.volumes({ isFree: true });
   const loose = free.filter((one) => one.snapshotId !== undefined && isLooseCopy(one, since));
   const snapshots = await withOriginals(
     loose.flatMap(({ snapshotId }) => snapshotId ?? []),
     cloud,
   );
   const copies = new Map(loose.map((one) => [one.id, one]));
+  return loose
+    .toSorted((a, b) => a.createTime.localeCompare(b.createTime))
+    .map((copy) => ({ copy, way: wayFrom(copy, snapshots, copies) }));
+}
+
+/** By the id of a disk: the copies of it that may have taken its place before the disaster, the newest first. */
+export async function successorsOf(
+  disks: readonly CloudVolume[],
+  cloud: CloudReader,
+  since: string | undefined,
+): Promise<ReadonlyMap<string, readonly string[]>> {
   const [byId, byOwner] = [Map.groupBy(disks, ({ id }) => id), Map.groupBy(disks, ownerOf)];
-  const found = new Map<string, string>();
-  for (const copy of loose.toSorted((a, b) => a.createTime.localeCompare(b.createTime))) {
-    const way = wayFrom(copy, snapshots, copies);
+  const found = new Map<string, string[]>();
+  for (const { copy, way } of disks.length === 0 ? [] : await looseCopies(cloud, since)) {
     const direct = way.flatMap(({ volumeId }) => byId.get(volumeId) ?? []);
     const tagged = way.flatMap((one) =>
       ownerOf(one) === undefined ? [] : (byOwner.get(ownerOf(one)) ?? []).filter((disk) => mayBeOf(one, disk)),
     );
-    for (const { id } of direct.length > 0 ? direct : tagged) found.set(id, copy.id);
+    for (const { id } of new Set(direct.length > 0 ? direct : tagged))
+      found.set(id, [copy.id, ...(found.get(id) ?? [])]);
   }
   return found;
 }

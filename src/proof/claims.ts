@@ -199,10 +199,11 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     const text = `Claim ${name} is on volume ${id}, which has data of cluster ${clusters.join(' and ')}. If that is right: --choose ${name}=${id}`;
     return { state: 'bad', text, look };
   }
-  const copy = at.successors.get(id);
-  if (copy !== undefined && !at.chosen.has(name)) {
-    const text = `Claim ${name} is on volume ${id}. Somebody made the copy ${copy} of its data before the disaster: if the claim was moved to that one, the newer data is there. Say which is right: --choose ${name}=${copy}, or --choose ${name}=${id}`;
-    return { state: 'unseen', text, look: `${look} ${copy}` };
+  const copies = at.successors.get(id);
+  if (copies && !at.chosen.has(name)) {
+    const choices = [...copies, id].map((one) => `--choose ${name}=${one}`).join(', or ');
+    const text = `Claim ${name} is on volume ${id}. Somebody copied its data to ${copies.join(' and ')} before the disaster: if the claim was moved to a copy, the newer data is there. Say which is right: ${choices}`;
+    return { state: 'unseen', text, look: `${look} ${copies.join(' ')}` };
   }
   const source = at.sources.get(disk.id)?.claim;
   // what it was made from long ago is not what it has now

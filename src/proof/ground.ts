@@ -55,7 +55,7 @@ export interface Ground {
   /** PersistentVolumes that were made and bound between the disaster and the run, and that no manifest has. */
   readonly byHand: ReadonlySet<string>;
   /** By the id of a disk: a copy that may have taken its place before the disaster. */
-  readonly successors: ReadonlyMap<string, string>;
+  readonly successors: ReadonlyMap<string, readonly string[]>;
   /** Ids of disks whose tags name another cluster. */
   readonly foreign: ReadonlySet<string>;
   /** Clusters whose place this one takes. */

@@ -2,7 +2,7 @@ import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
 import { emptyCopies, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
 import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
-import { isMadeAfter } from '../inventory/lately.ts';
+import { isMadeAfter, SECOND } from '../inventory/lately.ts';
 import { OLD_ZONE_KEY, type PvFacts, pvFactsOf, ZONE_KEY } from '../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../inventory/strays.ts';
 import { successorsOf } from '../inventory/successors.ts';
@@ -212,9 +212,6 @@ function disksUnder(volumes: readonly PvFacts[], disks: readonly CloudVolume[] =
   const ids = new Set(volumes.map(diskOf));
   return disks.filter(({ id }) => ids.has(id));
 }
-
-/** Kubernetes cuts its times off to whole seconds. */
-const SECOND = 1_000;
 
 /** Names of those among the volumes on which somebody had put a claim before the run began. */
 function boundByHand(

@@ -132,7 +132,10 @@ function onlyObject({ namespace, claims, volumes, disks, since, isSaid, now }: P
 }
 
 /** The disk went with the disaster, and a snapshot of it is left. */
-async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: CloudReader): Promise<Finding[]> {
+async function onlyCopied(
+  { namespace, claims, volumes, disks = [], since }: Place,
+  cloud: CloudReader,
+): Promise<Finding[]> {
   const named = new Set([
     ...claims.map(({ name }) => name),
     ...volumes.flatMap(({ claim }) => (claim?.namespace === namespace ? [claim.name] : [])),
@@ -145,9 +148,15 @@ async function onlyCopied({ namespace, claims, volumes, since }: Place, cloud: C
     .map(({ startTime }) => Date.parse(startTime))
     .reduce((last, time) => (time <= began && time > last ? time : last), 0);
   const from = (lastJob > began - LATELY - RECENT ? lastJob : began) - RECENT;
+  // a claim of another name has got the data of these disks back
+  const used = new Set(
+    disks.flatMap(({ snapshotId, createTime }) => (isSince(createTime, { since }) ? snapshotId : [])),
+  );
+  const restored = new Set(all.flatMap(({ id, volumeId, isCopied }) => (used.has(id) && !isCopied ? volumeId : [])));
   const recent = all.filter((one) => {
     const claim = claimIn(one);
-    return claim !== undefined && !named.has(claim.name) && Date.parse(one.startTime) > from;
+    const isMissing = claim !== undefined && !named.has(claim.name) && !restored.has(one.volumeId);
+    return isMissing && Date.parse(one.startTime) > from;
   });
   if (recent.length === 0) return [];
   const ids = [...new Set(recent.map(({ volumeId }) => volumeId))];

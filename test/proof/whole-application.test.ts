@@ -163,7 +163,7 @@ describe('a PersistentVolume that was made after the incident start', () => {
           volumes: [disk('vol-0'), disk('vol-1', { state, snapshotId: 'snap-1' })],
         }),
       );
-    expect(await found('available')).toEqual([expect.stringContaining('Somebody made the copy vol-1')]);
+    expect(await found('available')).toEqual([expect.stringContaining('Somebody copied its data to vol-1')]);
     expect(await found('in-use')).toEqual([]);
   });
 

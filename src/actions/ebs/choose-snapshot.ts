@@ -21,12 +21,6 @@ export interface Choice {
   readonly pending?: CloudSnapshot;
   /** The one volume that is left, where those were taken of another one. */
   readonly disk?: CloudVolume;
-  /** Somebody else has made that volume since the disaster, from another snapshot. */
-  readonly isCopy?: true;
-  /** That volume is a copy, on which this other claim is: a test of a backup, for example. */
-  readonly usedBy?: Pick<ExpectedClaim, 'namespace' | 'name'>;
-  /** That volume has no tags of the claim, and the snapshot was taken of it, or it was made from the snapshot. */
-  readonly relative?: 'source' | 'copy';
 }
 
 /**
@@ -118,7 +112,7 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
   const disk = first?.disk;
   const strange = only && others.length === 0 && !disk ? only.clusters : [];
   const why = disk
-    ? leftText(disk, of, only, first)
+    ? leftText(disk, of, only)
     : strange.length > 0
       ? `the only snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
       : others.length > 0
@@ -142,21 +136,8 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
   };
 }
 
-function leftText(
-  { id, snapshotId }: CloudVolume,
-  of: string,
-  rival: CloudSnapshot | undefined,
-  { isCopy, relative, usedBy }: Choice,
-): string {
-  if (usedBy)
-    return `volume ${id} has the tags of ${of}, but is a copy that claim ${usedBy.namespace}/${usedBy.name} has used. ${rival?.id ?? ''} is a snapshot of ${of}`;
-  if (relative === 'copy')
-    return `${rival?.id ?? ''} is a snapshot of ${of}. Somebody made ${id} from it before the disaster: if the claim was moved to that one, the newer data is there`;
-  if (relative === 'source')
-    return `${rival?.id ?? ''} is a snapshot of ${of}. Its volume ${id} is still there, with what was written later`;
-  return isCopy
-    ? `volume ${id} has the tags of ${of}. Somebody made it from ${snapshotId ?? ''} after the incident start, perhaps for another cluster. ${rival?.id ?? ''} is a snapshot of this claim too`
-    : `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;
+function leftText({ id }: CloudVolume, of: string, rival: CloudSnapshot | undefined): string {
+  return `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;
 }
 
 /** A snapshot has the data of the moment at which it began, and can take hours to complete (EC2 docs, "Create Amazon EBS snapshots"). */

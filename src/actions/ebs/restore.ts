@@ -1,6 +1,7 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
+import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { laterCopies } from '../../inventory/later-life.ts';
@@ -31,8 +32,9 @@ import {
   snapshotTable,
 } from './choose-snapshot.ts';
 import { diskReads } from './disks.ts';
+import { askWhichHolder } from './holder-question.ts';
+import { type Holders, holdersOf } from './holders.ts';
 import { isOwnCopy } from './own-copies.ts';
-import { besideRelative, type Relatives, relativesOf } from './relatives.ts';
 import {
   blockedByOrphans,
   blockedByUnread,
@@ -49,7 +51,7 @@ interface Seen {
   readonly snapshots: readonly OwnedSnapshot[];
   /** Those that name another cluster, and may be of this one all the same. */
   readonly moved: readonly OwnedSnapshot[];
-  readonly relatives: Relatives;
+  readonly holders: readonly Holders[];
   /** Of the namespace, and of no claim that anybody knows. */
   readonly orphans: readonly Orphan[];
   /** The manifests of the namespace. */
@@ -96,23 +98,19 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const open = withoutOldVolume(expected, seen, situation);
   const live = seen.cloud ? await csiObjects(given.namespace, world.kube(endpoint)) : [];
   const untagged = seen.cloud
-    ? await untaggedSnapshots(given.namespace, open, [...objects, ...(live ?? [])], world)
+    ? await untaggedSnapshots(given.namespace, open, { objects: [...objects, ...(live ?? [])], pvs }, world)
     : [];
   const all = [
     ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
     ...untagged,
   ];
-  const names = new Set(open.map(({ name }) => name));
-  const relatives = await relativesOf(
-    all.flatMap(({ snapshot }) => (names.has(snapshot.madeFor.name ?? '') ? snapshot : [])),
-    world,
-    situation,
-  );
+  const dumped = dumpedClaimsIn(objects, given.namespace);
+  const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
   const orphans =
     open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation) : [];
   const moved = await perhapsMoved(tagged, world, situation);
   const unsure = live ? [] : undecided(expected, seen, situation);
-  return { survey: seen, expected, snapshots: all, moved, relatives, orphans, objects: here, unsure };
+  return { survey: seen, expected, snapshots: all, moved, holders, orphans, objects: here, unsure };
 }
 
 /** Nobody has chosen a disk for these claims, and none is known to have been in use until the disaster, or restored since. */
@@ -174,7 +172,10 @@ interface Found {
 function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
   const { found, unclear, choices, lost } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
-  const doubted = blockedByOrphans(choices, seen.orphans, situation) ?? askAboutLate(choices, isGone, situation);
+  const doubted =
+    askWhichHolder(seen.holders) ??
+    blockedByOrphans(choices, seen.orphans, situation) ??
+    askAboutLate(choices, isGone, situation);
   if (doubted) return doubted;
   const count = found.length + unclear.length;
   if (count === 0)
@@ -253,12 +254,16 @@ function lookThrough(
   const without = matches.flatMap(({ candidates, setAside, claim }) => {
     const { chosen } = claim;
     if (chosen !== undefined)
-      return chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen)) ? [claim] : [];
+      return chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen, impactAt)) ? [claim] : [];
     return candidates.length === setAside.length ? [claim] : [];
   });
-  const choices = without.flatMap((claim) =>
-    besideRelative(choiceFor(claim, [...seen.snapshots, ...seen.moved], situation), seen.relatives, seen.objects),
+  // pv/rebuild gives a claim the disk that the manifests name
+  const named = new Set(
+    seen.holders.flatMap(({ claim, all }) => (all.some(({ by }) => by === 'manifests') ? claim.name : [])),
   );
+  const choices = without
+    .filter(({ name }) => !named.has(name))
+    .map((claim) => choiceFor(claim, [...seen.snapshots, ...seen.moved], situation));
   const found = choices.flatMap(({ claim, only }): Found[] => (only ? [{ claim, snapshot: only }] : []));
   const unclear = [
     ...choices.filter(({ several, pending }) => several ?? pending),
@@ -266,7 +271,7 @@ function lookThrough(
   ];
   const made = matches.flatMap(({ candidates, claim: { chosen } }) =>
     candidates
-      .filter((one) => chosen === undefined || isNamed(one, chosen))
+      .filter((one) => chosen === undefined || isNamed(one, chosen, impactAt))
       .flatMap(({ cloud }) =>
         cloud && isOwnCopy(cloud, situation) && isRestored(cloud, situation) ? (cloud.snapshotId ?? []) : [],
       ),
@@ -291,13 +296,6 @@ function doubtOf(
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
-  const { only, several: own = only ? [only] : [] } = choiceFor(claim, snapshots, situation);
-  const usedBy = disk.cloud.snapshotId === undefined ? undefined : disk.under?.claim;
-  if (usedBy) return own.length === 0 ? undefined : { claim, several: own, disk: disk.cloud, usedBy };
-  if (!disk.pv && isRestored(disk.cloud, situation) && !isOwnCopy(disk.cloud, situation)) {
-    const others = own.filter(({ id }) => id !== disk.cloud?.snapshotId);
-    return others.length === 0 ? undefined : { claim, several: others, disk: disk.cloud, isCopy: true };
-  }
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
   const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);
   const strangers = moved
@@ -330,7 +328,8 @@ function rivalsOf(
 
 /** A person has chosen a volume, and a snapshot of another one is newer. */
 function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation: Situation): string[] {
-  const chosen = claim.chosen === undefined ? undefined : candidates.find((one) => isNamed(one, claim.chosen));
+  const chosen =
+    claim.chosen === undefined ? undefined : candidates.find((one) => isNamed(one, claim.chosen, situation.impactAt));
   if (!chosen?.cloud) return [];
   const [later] = rivalsOf(chosen, claim, snapshots, situation);
   return later

@@ -2,6 +2,8 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { textAt } from '../../inventory/fields.ts';
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { claimsOfContents, contentsOf } from '../../inventory/volume-snapshots.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
@@ -12,20 +14,20 @@ import { type Choice, newestOfEach } from './choose-snapshot.ts';
 
 /**
  * Snapshots that something else than their tags ties to a claim, each as if it had these tags. A PersistentVolume of the manifests names the
- * disk, a VolumeSnapshot names the claim, or a person has chosen the snapshot. Nothing counts against a tag: ids are easily mixed up.
- * `objects` are the manifests, and what `csiObjects` has read.
+ * disk, a VolumeSnapshot names the claim, or a person has chosen the snapshot. Ids are easily mixed up. So against a tag only a choice counts,
+ * and only if a PersistentVolume says that the claim had that disk. `objects` are the manifests, and what `csiObjects` has read.
  */
 export async function untaggedSnapshots(
   namespace: string,
   claims: readonly ExpectedClaim[],
-  objects: readonly KubeObject[],
+  { objects, pvs }: { readonly objects: readonly KubeObject[]; readonly pvs: readonly PvFacts[] },
   world: ReadWorld,
 ): Promise<OwnedSnapshot[]> {
   const dumped = dumpedClaimsIn(objects, namespace).filter((one) => one.namespace === namespace);
   const byDisk = new Map(dumped.flatMap(({ disk, name }) => (disk === undefined ? [] : [[disk, name] as const])));
   // pv/rebuild gives the claim such a disk itself, which is newer than any of its snapshots
   const left = byDisk.size === 0 ? [] : await world.cloud.volumes({ ids: [...byDisk.keys()] });
-  const usable = new Set(left.filter((one) => isThere(one) && one.madeFor.name === undefined).map(({ id }) => id));
+  const usable = new Set(left.filter(isThere).map(({ id }) => id));
   const byCsi = claimsOfContents(namespace, objects);
   const chosen = new Map(claims.flatMap(({ chosen, name }) => (chosen?.startsWith('snap-') ? [[chosen, name]] : [])));
   const ids = [...new Set([...byCsi.keys(), ...chosen.keys()])];
@@ -36,10 +38,17 @@ export async function untaggedSnapshots(
     if (name !== undefined && !isCopied && !byDisk.has(volumeId)) byDisk.set(volumeId, name);
   }
   const found = [named, byDisk.size === 0 ? [] : await world.cloud.snapshots({ from: [...byDisk.keys()] })];
-  const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined =>
-    madeFor.name === undefined
-      ? (chosen.get(id) ?? (usable.has(volumeId) ? undefined : (byCsi.get(id) ?? byDisk.get(volumeId))))
-      : undefined;
+  const had = new Set([
+    ...dumped.map(({ name, disk }) => `${name} ${disk ?? ''}`),
+    ...pvs.flatMap(({ claim, handle }) =>
+      claim?.namespace === namespace ? `${claim.name} ${ec2VolumeIdOf(handle) ?? ''}` : [],
+    ),
+  ]);
+  const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined => {
+    const name = chosen.get(id);
+    if (madeFor.name !== undefined) return had.has(`${name ?? ''} ${volumeId}`) ? name : undefined;
+    return name ?? (usable.has(volumeId) ? undefined : (byCsi.get(id) ?? byDisk.get(volumeId)));
+  };
   return [...new Map(found.flat().map((one) => [one.id, one])).values()].flatMap((one): OwnedSnapshot[] => {
     const name = claimOf(one);
     return name === undefined ? [] : [{ snapshot: { ...one, madeFor: { namespace, name } }, owner: { is: 'target' } }];

@@ -109,7 +109,7 @@ export function barestOf(
     // a person may know of any disk whose it is, also without a tag
     const isUsed = (id: string): boolean => [...volumes, ...strayed].some(({ handle }) => handle === id);
     const free = cloud?.volumes.find(({ id }) => id === chosen && !isUsed(id));
-    const only = all.find((one) => isNamed(asCandidate(one), chosen)) ?? (free && { disk: free });
+    const only = all.find((one) => isNamed(asCandidate(one), chosen, impactAt)) ?? (free && { disk: free });
     return only ? { only } : {};
   }
   if (left.length > disks.length) {

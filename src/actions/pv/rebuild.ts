@@ -62,8 +62,8 @@ interface Seen {
   readonly used: readonly HeldDisk[];
   /** Machines that hold disks, and are off. */
   readonly off: readonly string[];
-  /** By the id of a disk: a copy that may have replaced it. */
-  readonly replacements: ReadonlyMap<string, string>;
+  /** By the id of a disk: the copies that may have replaced it. */
+  readonly replacements: ReadonlyMap<string, readonly string[]>;
   /** The dumped volumes, by the name of their claim in this namespace. */
   readonly earlier: ReadonlyMap<string, KubeObject>;
 }
@@ -307,14 +307,14 @@ function usedAlready(found: readonly Found[], { over }: Seen): Planned | undefin
 }
 
 /** Disks that only their tags tie to these claims, where the tags name a cluster and nothing tells that it was this one. */
-function foreignDisks(found: readonly Found[], { survey: { cloud }, expected, dumped }: Seen): CloudVolume[] {
+function foreignDisks(found: readonly Found[], { survey: { cloud, volumes }, expected, dumped }: Seen): CloudVolume[] {
   const unclear = found.flatMap(({ match, bare: { disk, dump } }) =>
     disk && !dump && match.claim.chosen === undefined && cloud?.unclear?.includes(disk.id) ? [disk] : [],
   );
   const theirs = new Set(cloud?.elsewhere?.map(({ id }) => id));
   const usable = dumped.map(pvFactsOf).filter(({ handle = '' }) => !theirs.has(handle));
-  const known = [...(cloud?.volumes ?? []).map(claimIn), ...usable.map(({ claim }) => claim)];
-  const names = new Set(known.map((claim) => claim?.name));
+  const known = [...(cloud?.volumes ?? []).map(claimIn), ...[...usable, ...volumes].map(({ claim }) => claim)];
+  const names = new Set([...known, ...found.map(({ match }) => match.claim)].map((claim) => claim?.name));
   const missing = new Set(expected.flatMap(({ name }) => (names.has(name) ? [] : [name])));
   const elsewhere = (cloud?.elsewhere ?? []).filter((disk) => missing.has(claimIn(disk)?.name ?? ''));
   return [...unclear, ...elsewhere].filter(({ clusters }) => clusters.length > 0);

@@ -162,7 +162,7 @@ describe('ebs/restore', () => {
         objects: [nodeObject(), pvObject({ claim: 'shop-test/data-kafka-0', handle: 'vol-test', phase: 'Bound' })],
         volumes: [ec2VolumeFor('vol-test', 'data-kafka-0', { snapshotId: 'snap-new', createTime })],
       };
-      expect(blockedBecause(await planWith(tested))).toContain('a copy that claim shop-test/data-kafka-0 has used');
+      expect(blockedBecause(await planWith(tested))).toContain('but shop-test/data-kafka-0 has used it');
       const chosen = { ...IMPACT, choices: { 'shop/data-kafka-0': 'snap-new' } };
       expect(changesIn(await planWith(tested, chosen))).toMatchObject([{ body: { snapshotId: 'snap-new' } }]);
     },

@@ -65,7 +65,7 @@ it('takes the newest snapshot of the disk that a VolumeSnapshot leads to', async
 
 it('asks where that disk is still there', async () => {
   const planned = await plan({ snapshots: [snapshot('snap-1', 18)], volumes: [ec2Volume('vol-9', { tags: {} })] });
-  expect(blockedBecause(planned)).toContain('Its volume vol-9 is still there');
+  expect(blockedBecause(planned)).toContain('--choose shop/db=vol-9');
 });
 
 it('takes no other snapshot in the place of a chosen one that is not there', async () => {
@@ -88,11 +88,11 @@ it('stops where it may not list VolumeSnapshots, until a person overrides that o
 const OF_DB = { ...OF_LOGS, 'kubernetes.io/created-for/pvc/name': 'db' };
 
 it.each([
-  ['it was taken of', ec2Volume('vol-9', { tags: {} }), 'Its volume vol-9 is still there'],
+  ['it was taken of', ec2Volume('vol-9', { tags: {} }), '--choose shop/db=vol-9'],
   [
     'was made from it',
     ec2Volume('vol-2', { tags: {}, state: 'available', snapshotId: 'snap-1' }),
-    'Somebody made vol-2 from it',
+    '--choose shop/db=vol-2',
   ],
 ])('a snapshot with tags is not used while a disk without them is there that %s', async (_what, disk, said) => {
   const still = { objects: [nodeObject()], snapshots: [snapshot('snap-1', 18, OF_DB)], volumes: [disk] };

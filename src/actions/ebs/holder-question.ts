@@ -1,0 +1,84 @@
+import type { Planned } from '../../model/action.ts';
+import { counted } from '../../model/counted.ts';
+import type { Holder, Holders, Tie } from './holders.ts';
+
+const TIES: Readonly<Record<Tie, string>> = {
+  PersistentVolume: 'its PersistentVolume is Released',
+  manifests: 'the manifests name it',
+  tags: 'it has the tags of the claim',
+  snapshot: 'a snapshot of it has the tags of the claim',
+  copy: 'somebody copied data of the claim to it',
+  'late copy': 'somebody made it after the incident start, perhaps for another cluster',
+};
+
+/**
+ * One question with every answer, before a disk is made or bound. A person who is shown only some of the answers takes the right one to be among
+ * them. Where a later question has all of them, that one is asked instead.
+ */
+export function askWhichHolder(claims: readonly Holders[]): Planned | undefined {
+  const doubted = claims.filter(isTangled);
+  const [first] = doubted;
+  if (!first) return undefined;
+  const of = `${first.claim.namespace}/${first.claim.name}`;
+  const more = doubted.length > 1 ? ` (and ${counted(doubted.length - 1, 'more claim')})` : '';
+  return {
+    effect: 'blocked',
+    because: `${whyOf(first, of)}${more}`,
+    next: newestFirst(first).map((one) => `if ${idOf(one)} is right (${textOf(one)}): --choose ${of}=${idOf(one)}`),
+    lasting: true,
+    evidence: [
+      {
+        title: 'Disks and snapshots that could be right',
+        columns: ['claim', 'disk or snapshot', 'what is known'],
+        rows: doubted.flatMap((all) => newestFirst(all).map((one) => [all.claim.name, idOf(one), textOf(one)])),
+      },
+    ],
+  };
+}
+
+/** The other questions know disks with tags or a PersistentVolume, or else one such disk and the known snapshots. */
+function isTangled({ all, gone }: Holders): boolean {
+  const disks = all.flatMap((one) => ('disk' in one ? one : []));
+  const snapshots = all.flatMap((one) => ('disk' in one ? [] : one));
+  const tiedBy = (...ties: Tie[]): boolean => disks.some(({ by }) => ties.includes(by));
+  if (tiedBy('snapshot', 'copy') || snapshots.some(({ isKnown }) => !isKnown)) return true;
+  if (gone !== undefined && all.length > 0)
+    return disks.length > 0 || snapshots.every(({ snapshot }) => snapshot.volumeId !== gone);
+  const isTaken = disks.some(({ user }) => user !== undefined);
+  if (snapshots.length === 0) return tiedBy('manifests') && (tiedBy('PersistentVolume') || isTaken);
+  return (
+    disks.length > 1 ||
+    isTaken ||
+    disks.some(({ by, disk }) => ['tags', 'late copy'].includes(by) && disk.snapshotId !== undefined)
+  );
+}
+
+function whyOf({ all, gone }: Holders, of: string): string {
+  const ids = all.map(idOf).join(', ');
+  if (gone !== undefined)
+    return `the manifests say that ${of} was on ${gone}, which is gone. Its data may be on ${ids}`;
+  return all.length === 1
+    ? `only ${ids} may have data of ${of}, and it does not have the tags of that claim`
+    : `nothing tells which has the last data of ${of}: ${ids}`;
+}
+
+function newestFirst({ all }: Holders): Holder[] {
+  return all.toSorted((a, b) => timeOf(b).localeCompare(timeOf(a)));
+}
+
+function idOf(one: Holder): string {
+  return 'disk' in one ? one.disk.id : one.snapshot.id;
+}
+
+function timeOf(one: Holder): string {
+  return `${('disk' in one ? one.disk.createTime : one.snapshot.startTime).slice(0, 16)}Z`;
+}
+
+function textOf(one: Holder): string {
+  const { clusters } = 'disk' in one ? one.disk : one.snapshot;
+  const cluster = clusters.length === 0 ? '' : `; cluster ${clusters.join(' and ')}`;
+  if (!('disk' in one)) return `taken ${timeOf(one)} of ${one.snapshot.volumeId}, which is gone${cluster}`;
+  const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
+  const user = one.user === undefined ? '' : `, but ${one.user} has used it`;
+  return `made ${timeOf(one)}${from}; ${TIES[one.by]}${user}${cluster}`;
+}

@@ -1,0 +1,122 @@
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import { ec2Snapshot, ec2Volume, pvObject } from '../inventory/objects.ts';
+import type { Ec2Snapshot, Ec2Volume } from '../inventory/still-world.ts';
+
+export type Tags = Readonly<Record<string, string>>;
+
+export interface Volume {
+  readonly name: string;
+  readonly disk: string;
+  /** `namespace/name`. */
+  readonly claim: string;
+  readonly madeAt: string;
+  readonly releasedAt?: string;
+}
+
+const HOUR = 3_600_000;
+
+/** The disks and snapshots of one account, and the PersistentVolumes of its cluster `prod`. It knows which data each of them has. */
+export class Account {
+  readonly disks = new Map<string, Ec2Volume>();
+  readonly snapshots = new Map<string, Ec2Snapshot>();
+  readonly volumes = new Map<string, Volume>();
+  /** What somebody has saved with `kubectl get pv -o yaml`. */
+  dump: readonly KubeObject[] = [];
+  /** Whether the driver writes the name of the cluster on disks. */
+  readonly namesClusters: boolean;
+  /** By the id of a disk or a snapshot: each write, in order. So an earlier state is a prefix of a later one. */
+  readonly #data = new Map<string, string>();
+  #now = Date.parse('2026-06-01T00:00:00Z');
+  #count = 0;
+
+  constructor(namesClusters: boolean) {
+    this.namesClusters = namesClusters;
+  }
+
+  get now(): string {
+    return new Date(this.#now).toISOString();
+  }
+
+  /** Meanwhile users write to each disk that a claim is on. */
+  pass(hours: number): void {
+    this.#now += hours * HOUR;
+    for (const { disk, releasedAt } of this.volumes.values()) if (releasedAt === undefined) this.write(disk);
+  }
+
+  write(disk: string): void {
+    this.#data.set(disk, `${this.dataOn(disk)}${this.#next('write')};`);
+  }
+
+  dataOn(id: string): string {
+    return this.#data.get(id) ?? '';
+  }
+
+  volumeOf(claim: string): Volume | undefined {
+    return [...this.volumes.values()].find((one) => one.claim === claim && one.releasedAt === undefined);
+  }
+
+  tagsFor(claim: string, cluster: string, volume: string): Tags {
+    const [namespace = '', name = ''] = claim.split('/');
+    return {
+      'kubernetes.io/created-for/pvc/namespace': namespace,
+      'kubernetes.io/created-for/pvc/name': name,
+      'kubernetes.io/created-for/pv/name': volume,
+      ...(this.namesClusters && { KubernetesCluster: cluster }),
+    };
+  }
+
+  /** The claim gets a new, empty disk from the driver. */
+  provision(claim: string): void {
+    const name = this.#next('pvc');
+    this.bind(claim, this.makeDisk(this.tagsFor(claim, 'prod', name)), name);
+  }
+
+  bind(claim: string, disk: string, name = this.#next('pv')): void {
+    this.volumes.set(name, { name, disk, claim, madeAt: this.now });
+  }
+
+  /** The claim is deleted, and its PersistentVolume stays. */
+  release(volume: Volume): void {
+    this.volumes.set(volume.name, { ...volume, releasedAt: this.now });
+  }
+
+  makeDisk(tags: Tags, snapshotId?: string): string {
+    const id = this.#next('vol');
+    this.disks.set(id, ec2Volume(id, { tags, createTime: this.now, ...(snapshotId !== undefined && { snapshotId }) }));
+    this.#data.set(id, this.dataOn(snapshotId ?? ''));
+    this.#now += 60_000;
+    return id;
+  }
+
+  /** `withTags`: the snapshot gets the tags of its disk. */
+  snapshot(disk: string, withTags: boolean): string {
+    const id = this.#next('snap');
+    const tags = withTags ? (this.disks.get(disk)?.tags ?? {}) : {};
+    this.snapshots.set(id, ec2Snapshot(id, disk, { tags, startTime: this.now }));
+    this.#data.set(id, this.dataOn(disk));
+    this.#now += 60_000;
+    return id;
+  }
+
+  /** As the console copies it, to encrypt it. */
+  copySnapshot(of: string): string {
+    const id = this.#next('snap');
+    const copied = { isCopied: true, copiedFrom: of, startTime: this.now, tags: {} } as const;
+    this.snapshots.set(id, ec2Snapshot(id, 'vol-ffffffff', copied));
+    this.#data.set(id, this.dataOn(of));
+    return id;
+  }
+
+  objects(): KubeObject[] {
+    return [...this.volumes.values()].map(({ name, disk, claim, madeAt, releasedAt }) => {
+      const phase = releasedAt === undefined ? 'Bound' : 'Released';
+      const pv = pvObject({ name, claim, handle: disk, uid: `uid-${name}`, phase, phaseSince: releasedAt ?? madeAt });
+      return { ...pv, metadata: { ...pv.metadata, creationTimestamp: madeAt } };
+    });
+  }
+
+  #next(kind: string): string {
+    this.#count += 1;
+    return `${kind}-${String(this.#count).padStart(3, '0')}`;
+  }
+}

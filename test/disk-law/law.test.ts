@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import * as fc from '../property.ts';
+import { anyStory, type Outcome, type Story, tell } from './trial.ts';
+
+/**
+ * The law of disks: whatever a team did to the disk of a claim, the claim gets the last data to which a trace leads. If drctl asks, the right
+ * answer is among those that it prints. DRCTL_DISK_LAW says in how many random stories it is tried.
+ */
+const count = Number(process.env['DRCTL_DISK_LAW'] ?? 1_000);
+
+type Event = Story['events'][number];
+const event = (what: Event['what'], more: Partial<Event> = {}): Event => ({
+  what,
+  remains: 'disk',
+  tagged: 'snapshot',
+  hours: 24,
+  ...more,
+});
+const story = (remains: Story['remains'], ...events: Event[]): Story => ({
+  namesClusters: true,
+  isLost: true,
+  after: [],
+  remains,
+  events,
+});
+const DUMP = event('volumes are dumped');
+
+/** Each was a counterexample once. */
+const FOUND: readonly [string, Story][] = [
+  [
+    'the old disk was deleted after the move to an encrypted copy',
+    story('disk', event('claim is moved to an encrypted copy', { remains: 'nothing' })),
+  ],
+  [
+    'a later copy is only a test',
+    story('disk', event('claim is moved to a copy'), event('backup is tried, and the copy stays')),
+  ],
+  ['two disks have the tags, and neither was the last', story('disk', event('claim is made again'), event('claim is moved to a copy'))],
+  [
+    'staging has written to a copy of the snapshot that a person chooses',
+    { ...story('nothing', DUMP, event('staging gets a copy')), namesClusters: false },
+  ],
+  [
+    'staging has a disk with the tags, and the right one has none',
+    story('disk', event('staging gets a copy'), event('claim is moved to a copy', { remains: 'nothing' })),
+  ],
+  [
+    'only snapshots with the tags of an earlier name are left',
+    story('nothing', event('claim gets the disk of an earlier name'), DUMP, event('job copies all disks in use')),
+  ],
+]; // prettier-ignore
+
+it.each(FOUND)('%s', async (_, told) => {
+  const outcome = await tell(told);
+  expect(outcome).toEqual({ ...outcome, end: 'data is back' });
+});
+
+it('asks before it binds an earlier disk, where the dump names one that is gone', async () => {
+  const outcome = await tell(story('nothing', event('claim is made again'), DUMP));
+  expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
+});
+
+it(
+  'holds in random stories',
+  async () => {
+    const outcomes: Outcome[] = [];
+    for (const one of fc.sample(anyStory, count)) outcomes.push(await tell(one));
+    const ended = (...ends: Outcome['end'][]) => outcomes.filter(({ end }) => ends.includes(end));
+    expect(ended('untrue', 'wrong disk', 'no way on')).toEqual([]);
+    // steps that always stop would pass the line above
+    expect(ended('data is back').length).toBeGreaterThan(count * 0.6);
+  },
+  60_000 + count * 100,
+);
