@@ -12,6 +12,7 @@ import { isArgoObject, type Surroundings } from '../duplicates/identity.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import type { UnrenderedChart } from '../duplicates/roles.ts';
 import { releasesIn } from '../duplicates/releases.ts';
+import { scopeOf } from '../duplicates/scope.ts';
 import { whySeed } from '../duplicates/seeds.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { ManifestAccess, NotRead } from '../ports/manifest-files.ts';
@@ -180,7 +181,8 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
   const isMeant = (one: Manifest): boolean =>
     (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
   const isPiped = input.roots.some(({ paths }) => paths.includes('-'));
-  const isUnplaced = (one: Manifest): boolean => one.namespace === undefined && one.file !== STDIN;
+  const isUnplaced = (one: Manifest): boolean =>
+    one.namespace === undefined && one.file !== STDIN && scopeOf(one.group, one.kind, scan.scopes) !== 'cluster';
   const whyApart: WhyApart = (collision) =>
     whySeed(collision.manifests, scan.unrendered, STDIN) ??
     (isPiped && input.namespace !== undefined && collision.manifests.every(isUnplaced) ? FOR_PIPED : undefined) ??

@@ -119,6 +119,8 @@ async function leftWithoutFolder(before: Scan, after: Scan, live: readonly Manif
 /** Whether the folder of a path is still there after the change. Any file keeps it, also a README. Undefined where the input had no such folder. */
 export async function folderAfter(path: string, before: Scan, after: Scan): Promise<'gone' | 'there' | undefined> {
   const inner = normalize(`/${path}/`);
+  // the top of a repository never goes
+  if (inner === '/') return 'there';
   const folders = before.files.flatMap(({ shown }) => {
     const at = `/${shown}`.indexOf(inner);
     return at < 0 ? [] : shown.slice(0, at + inner.length - 1);

@@ -170,3 +170,12 @@ replacements:
   });
   expect(notSeen.find(({ file }) => file === 'argo/kustomization.yaml')?.reason).toContain('repository');
 });
+
+it('a chart that is piped in does not make a collision of objects without a namespace less certain', async () => {
+  const owner = (name: string): Files => ({
+    [`argo/${name}.yaml`]: application(name, name),
+    [`${name}/ns.yaml`]: manifest('v1', 'Namespace', 'shop'),
+  });
+  const piped = { namespace: 'web', paths: ['', '-'], stdin: manifest('v1', 'ConfigMap', 'web') };
+  expect(await certaintiesOf({ ...owner('a'), ...owner('b') }, piped)).toEqual(['duplicate']);
+});

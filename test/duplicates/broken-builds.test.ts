@@ -66,3 +66,15 @@ it.each([
   );
   expect(changes?.waiting.map(({ name }) => name)).toEqual(names);
 });
+
+it.each(['./', '.', '""', '/', './top', '/top', 'top/'])('Flux that begins at %s prunes what goes', async (path) => {
+  const at = path.includes('top') ? 'top/' : '';
+  const source = `${manifest('source.toolkit.fluxcd.io/v1', 'GitRepository', 'flux-system', 'flux-system')}spec: {url: 'https://git.example.com/a.git'}\n`;
+  const stays = {
+    [`${at}flux-system/gotk-sync.yaml`]: `${source}---\n${flux('flux-system', path)}`,
+    [`${at}shop/a.yaml`]: other,
+  };
+  expect(await changesOf({ ...stays, [`${at}shop/pvc.yaml`]: claim }, stays)).toEqual([
+    'deletes PersistentVolumeClaim data',
+  ]);
+});
