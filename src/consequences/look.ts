@@ -4,6 +4,7 @@ import { CONTROLLER_KINDS, DATA_KINDS, type KindRead } from '../inventory/contro
 import { fieldOf, textAt } from '../inventory/fields.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, type Stray, straysIn } from '../inventory/strays.ts';
+import { MIGRATED } from '../inventory/same-disk.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { Change } from '../model/change.ts';
 import { type DrctlError, isDrctlError } from '../model/errors.ts';
@@ -273,6 +274,7 @@ const KEPT_FIELDS = [
   'storageClassName',
   'volumeMode',
   'awsElasticBlockStore',
+  ...MIGRATED,
 ];
 
 /** Of ten thousand volumes only what the rules read is kept. */

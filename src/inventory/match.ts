@@ -12,6 +12,7 @@ import type { ClaimFacts } from './claim.ts';
 import { isNewer, isYounger } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { problemsOf } from './problems.ts';
+import { diskKeysOf } from './same-disk.ts';
 import type { AttachmentFacts, Survey } from './survey.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
@@ -97,7 +98,7 @@ function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: 
     candidates: claim.chosen === undefined ? picked : candidates,
     setAside,
     survey,
-    sharers: own?.pv.handle === undefined ? [] : (indexed.byHandle.get(own.pv.handle) ?? []),
+    sharers: own ? indexed.sharersOf(own.pv) : [],
     mode: when.newClaims ?? 'ask',
     ...(own && { own }),
     ...(live && { live }),
@@ -149,6 +150,8 @@ function newVolumeOf(live: ClaimFacts, setAside: readonly Candidate[]): OwnVolum
 interface Indexed {
   readonly byClaim: ReadonlyMap<string, readonly PvFacts[]>;
   readonly byHandle: ReadonlyMap<string, readonly PvFacts[]>;
+  /** All on the disk of this one, itself included. */
+  readonly sharersOf: (pv: PvFacts) => readonly PvFacts[];
   readonly byName: ReadonlyMap<string, readonly PvFacts[]>;
   readonly live: ReadonlyMap<string, ClaimFacts>;
   readonly cloudById: ReadonlyMap<string, CloudVolume>;
@@ -161,10 +164,14 @@ interface Indexed {
 /** Two thousand claims are matched in one pass: every lookup below is by key. */
 function indexOf(survey: Survey): Indexed {
   const cloud = (survey.cloud?.volumes ?? []).filter((volume) => !GONE.has(volume.state));
+  const all = [...survey.volumes, ...(survey.strayed ?? [])];
+  const diskOf = diskKeysOf(all);
+  const byDisk = groupBy(all, diskOf);
   return {
+    sharersOf: (pv) => byDisk.get(diskOf(pv) ?? '') ?? [],
     byClaim: groupBy(survey.volumes, (pv) => pv.claim && `${pv.claim.namespace}/${pv.claim.name}`),
-    byHandle: groupBy([...survey.volumes, ...(survey.strayed ?? [])], (pv) => pv.handle),
-    byName: groupBy([...survey.volumes, ...(survey.strayed ?? [])], (pv) => pv.name),
+    byHandle: groupBy(all, (pv) => pv.handle),
+    byName: groupBy(all, (pv) => pv.name),
     live: new Map(survey.claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])),
     cloudById: new Map(cloud.map((volume) => [volume.id, volume])),
     cloudByOwner: groupBy(cloud, ownerOf),

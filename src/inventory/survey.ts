@@ -6,6 +6,7 @@ import { claimFactsOf, type ClaimFacts } from './claim.ts';
 import { disksIn, type Disk } from './disks.ts';
 import { listAt, textAt } from './fields.ts';
 import { OLD_ZONE_KEY, pvFactsOf, type PvFacts } from './persistent-volume.ts';
+import { diskKeysOf } from './same-disk.ts';
 import { ec2VolumeIdOf, namesOfVolume } from './volume-handle.ts';
 
 export interface SurveyScope {
@@ -108,9 +109,10 @@ export function volumesInScope(all: readonly PvFacts[], scope: Pick<SurveyScope,
 }
 
 export function withSharers(all: readonly PvFacts[], chosen: readonly PvFacts[]): PvFacts[] {
-  const handles = new Set(chosen.flatMap(({ handle }) => handle ?? []));
+  const diskOf = diskKeysOf(all);
+  const disks = new Set(chosen.flatMap((pv) => diskOf(pv) ?? []));
   const names = new Set(chosen.map(({ name }) => name));
-  return all.filter((pv) => names.has(pv.name) || (pv.handle !== undefined && handles.has(pv.handle)));
+  return all.filter((pv) => names.has(pv.name) || disks.has(diskOf(pv) ?? ''));
 }
 
 async function cloudFacts(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/model/json.ts';
 import { application, listed, prune } from './application.ts';
-import { after, applying, claimed, make, patching } from './objects.ts';
+import { after, applying, claimed, deleting, make, patching } from './objects.ts';
 
 const UNKNOWN = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
 const MARK = { 'argocd.argoproj.io/tracking-id': 'shop:/PersistentVolumeClaim:shop/uploads' };
@@ -251,5 +251,37 @@ describe('a restore', () => {
   test('is told that an Application prunes in its namespace', () => {
     expect(after([application({ resources: [] })], restore('shop'))).toEqual(['objects shop/*: none, maybe']);
     expect(after([application({ resources: [], spec: { syncPolicy: {} } })], restore('shop'))).toEqual([]);
+  });
+});
+
+describe('what an Application has on another cluster', () => {
+  const spec = { destination: { server: 'https://us.example', namespace: 'shop' } };
+  const moved = (app: ReturnType<typeof make>) => patching(app, { spec: { source: { path: 'v2' } } });
+  const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+  const cutOff = application({ spec, resources: [], sync: 'Unknown', finalizers });
+  const root = parent('OutOfSync');
+
+  test.each([
+    ['gets another source', moved(cutOff)],
+    ['is deleted', deleting(cutOff)],
+    ['is written by its parent', patching(root, { spec: { syncPolicy: prune } })],
+  ])('is in doubt while Argo CD cannot reach that cluster, and it %s', (_, change) => {
+    expect(after([root, cutOff], change)).toContainEqual(
+      expect.stringMatching(/cannot tell what it has\): unknown, maybe/),
+    );
+  });
+
+  test('is nothing where Argo CD has looked, and lists nothing', () => {
+    const empty = application({ spec, resources: [] });
+    expect(after([empty], moved(empty))).toEqual([]);
+  });
+
+  test('is not judged by a copy that Velero has restored here, with its mark', () => {
+    const annotations = { 'argocd.argoproj.io/tracking-id': 'shop:/PersistentVolumeClaim:shop/uploads' };
+    const copy = claimed('uploads', 'Retain', { annotations, labels: { 'velero.io/restore-name': 'test' } });
+    const app = application({ spec });
+    expect(after([app, ...copy], moved(app))).toContain(
+      'PersistentVolumeClaim shop/uploads of another cluster: lost, maybe',
+    );
   });
 });

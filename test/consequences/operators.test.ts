@@ -117,3 +117,34 @@ describe('the operator of a custom resource', () => {
     expect(follows({}, { [field]: 'false', 'example.com/shrink': 'now' })).toHaveLength(1);
   });
 });
+
+describe('an order that writes over data is asked about, also under policy Retain', () => {
+  const world = claimed('data-db-0', 'Retain');
+  const asked = ['PersistentVolumeClaim shop/data-db-0: unknown, maybe'];
+  const restore = (enabled: boolean) => ({ backups: { pgbackrest: { restore: { enabled } } } });
+
+  test.each([
+    ['pxc.percona.com/v1 PerconaXtraDBClusterRestore', { pxcCluster: 'db' }],
+    ['k8s.mariadb.com/v1alpha1 Restore', {}],
+    ['stash.appscode.com/v1beta1 RestoreSession', {}],
+    ['postgres-operator.crunchydata.com/v1beta1 PostgresCluster', restore(true)],
+  ])('when it is made: %s', (kind, spec) => {
+    expect(after(world, applying(make(`${kind} shop/march`, { spec }), true))).toEqual(asked);
+  });
+
+  test('when a field says so, and not once it has said so', () => {
+    const database = (ensure: string) => make('postgresql.cnpg.io/v1 Database shop/app', { spec: { ensure } });
+    const [present, absent] = [database('present'), database('absent')];
+    expect(after([...world, present], patching(present, { spec: { ensure: 'absent' } }))).toEqual(asked);
+    expect(after([...world, absent], patching(absent, { spec: { owner: 'app' } }))).toEqual([]);
+  });
+});
+
+test('a custom resource may delete what is in a namespace that it no longer names', () => {
+  const set = make('fluxcd.controlplane.io/v1 ResourceSet flux-system/tenants', {
+    spec: { inputs: [{ tenant: 'shop' }] },
+  });
+  expect(after([set, ...claimed('uploads', 'Delete')], patching(set, { spec: { inputs: [] } }))).toEqual([
+    'PersistentVolumeClaim shop/uploads: unknown, maybe',
+  ]);
+});

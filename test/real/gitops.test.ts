@@ -38,6 +38,20 @@ function statefulSet(name: string): KubeObject {
   };
 }
 
+const ORDERS = '/apis/example.com/v1/namespaces/shop/ledgerrestores';
+const ORDER = { apiVersion: 'example.com/v1', kind: 'LedgerRestore', metadata: { name: 'march' } };
+const ORDER_KIND = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'ledgerrestores.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { kind: 'LedgerRestore', plural: 'ledgerrestores' },
+    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
+  },
+};
+
 describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, () => {
   const API = '/apis/velero.io/v1/namespaces/velero';
   let stage: Stage;
@@ -75,6 +89,8 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
   }
 
   test('a backup goes into a bucket of moto, and a restore by drctl brings the namespace back from it', async () => {
+    await applyObjects(stage.client, [ORDER_KIND]);
+    await soon('the order to be made', async () => (await stage.client.request('POST', ORDERS, ORDER)).status === 201);
     expect((await backUp('good')).status).toMatchObject({ phase: 'Completed' });
     await sleep(1100);
     const impact = new Date().toISOString();
@@ -95,6 +111,8 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
     );
     const path = '/api/v1/namespaces/shop/configmaps/settings';
     expect(await stage.client.expect('GET', path)).toMatchObject({ data: { colour: 'blue' } });
+    // its operator would carry it out again
+    expect(await stage.client.expect('GET', ORDERS)).toMatchObject({ items: [] });
     const { items } = await stage.client.expect<{ items: unknown[] }>('GET', `${API}/restores`);
     expect(items).toMatchObject([{ spec: { backupName: 'good' }, status: { phase: 'Completed' } }]);
   });

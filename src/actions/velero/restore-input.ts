@@ -18,7 +18,12 @@ export const input = z
       .describe('This backup, by name; it must still be from before the incident start. --backup replaces it'),
     selector: z.record(z.string(), z.string()).optional().describe('Only objects with these labels'),
     include: z.array(z.string().min(1)).optional().describe('Only these resources: statefulsets, configmaps'),
-    exclude: z.array(z.string().min(1)).default([]).describe('Never these resources'),
+    exclude: z
+      .array(z.string().min(1))
+      .default([])
+      .describe(
+        'Never these resources. Without include, orders of operators (…Restore) are left out too: they would be carried out again',
+      ),
     volumes: z
       .enum(['never', 'restore-data'])
       .default('never')

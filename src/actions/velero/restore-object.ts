@@ -33,6 +33,12 @@ export function wasCorrected(restores: readonly KubeObject[], given: Asked, situ
   return restores.some(({ metadata: { name } }) => name.startsWith(stem) && name !== own);
 }
 
+/**
+ * Orders for a restore by an operator, as `perconaxtradbclusterrestores`. Velero makes them without their status, and the operator would restore
+ * its old backup once more. Velero matches such patterns with `plural.group` (velero: pkg/util/collections, `globStringSet`).
+ */
+const ORDERS = ['*restores.*', '*restoresessions.*'];
+
 function filtersOf({ namespace, volumes, include, exclude, selector }: Asked): JsonObject {
   const excluded = volumes === 'never' ? ['PersistentVolume', 'PersistentVolumeClaim'].map(resourceOf) : [];
   return {
@@ -47,11 +53,12 @@ function filtersOf({ namespace, volumes, include, exclude, selector }: Asked): J
 /** Makes the Restore of the backup with that name. */
 export function restoreItem(given: Asked, backup: string, because: string, situation: Situation): Item {
   const name = restoreNameOf(given, situation);
+  const orders = given.include === undefined || given.include.includes('*') ? ORDERS : [];
   const manifest: KubeObject = {
     apiVersion: VELERO_API,
     kind: 'Restore',
     metadata: { name, namespace: given.veleroNamespace, annotations: { 'drctl/step': situation.address } },
-    spec: { backupName: backup, ...filtersOf(given) },
+    spec: { backupName: backup, ...filtersOf({ ...given, exclude: [...given.exclude, ...orders] }) },
   };
   const change = createObject({ endpoint: situation.endpoint, manifest, risk: 'opaque', because });
   return { key: `Restore ${name}`, changes: [change], ready: 1, because };

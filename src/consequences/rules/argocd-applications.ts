@@ -327,10 +327,12 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
     }));
 }
 
-function reactionOf({ thing, seen }: Managed, through: string): Reaction {
+function reactionOf({ thing, seen, isUnlisted }: Managed, through: string): Reaction {
   // an object on a cluster that is not this target's: its volume cannot be looked at
   if (seen) return { thing, through };
-  return mayTakeAlong(thing.object) ? { thing, through, data: 'unknown', may: true } : { thing, through, data: 'lost' };
+  return isUnlisted || mayTakeAlong(thing.object)
+    ? { thing, through, data: 'unknown', may: true }
+    : { thing, through, data: 'lost' };
 }
 
 export function cascades({ object }: Thing): boolean {

@@ -22,6 +22,8 @@ export interface Managed {
   readonly isMissing?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;
+  /** It stands for whatever the Application has on a cluster that Argo CD cannot look at. */
+  readonly isUnlisted?: true;
 }
 
 /** Kinds that are data, hold it, or take it along. Of others nothing follows here. */
@@ -47,7 +49,21 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
     if ((isByLabel || trackedBy(thing) !== undefined) && marks(application, thing, view) && !found.has(keyOf(thing)))
       found.set(keyOf(thing), { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: true });
   }
-  return [...found.values()];
+  return found.size === 0 && isCutOff(application) ? [unlistedOf(application)] : [...found.values()];
+}
+
+/** Argo CD empties `status.resources` while it cannot reach the cluster of an Application. All that it deployed is still there. */
+function isCutOff(application: Thing): boolean {
+  const { object } = application;
+  const isUnknown = textAt(object, 'status', 'sync', 'status') === 'Unknown';
+  return isRemote(application) && isUnknown && listAt(object, 'status', 'resources').length === 0;
+}
+
+function unlistedOf({ endpoint, object }: Thing): Managed {
+  const kind = 'PersistentVolumeClaim';
+  const name = `* of Application ${object.metadata.name} (Argo CD cannot tell what it has)`;
+  const thing = { endpoint, object: { apiVersion: 'v1', kind, metadata: { name } } };
+  return { thing, kind, prunable: false, isSynced: false, seen: false, isUnlisted: true };
 }
 
 /**
@@ -125,7 +141,11 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
 
 /** Clusters behind one Argo CD have objects of the same names: the one that is seen here may not be the one that this Application means. */
 function isNamesake(thing: Thing, application: Thing, view: ClusterView): boolean {
-  if (!isRemote(application) || marks(application, thing, view)) return false;
+  if (!isRemote(application)) return false;
+  // a test of a backup brings the marks of another cluster here
+  const isCopy =
+    thing.endpoint === application.endpoint && thing.object.metadata.labels?.['velero.io/restore-name'] !== undefined;
+  if (marks(application, thing, view)) return isCopy;
   return (
     thing.endpoint === application.endpoint ||
     view.ofKind('argoproj.io', 'Application').some((other) => marks(other, thing, view))

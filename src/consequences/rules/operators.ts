@@ -9,6 +9,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, Reaction } from '../rule.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
 import { lostLabels } from './safeguards.ts';
+import { mayWriteOver } from './overwrites.ts';
 import { mayDropCopies } from './retention.ts';
 import { setsWith } from './stateful-set-claims.ts';
 
@@ -34,6 +35,7 @@ export const operators: ConsequenceRule = {
       );
     if (mayDropCopies(was, is))
       return doubt(thing, `the controller of ${name} may delete copies of data for this, such as backups`);
+    if (is && mayWriteOver(was, is)) return writtenOver(is, view);
     const volumes = volumesOf(thing, view);
     const isOrder = !was && ORDERS.test(thing.object.kind);
     const named =
@@ -46,7 +48,8 @@ export const operators: ConsequenceRule = {
         (names) => `the operator of ${name} may have ${names}: what it does to them is not known here`,
       );
     if ((!was && !isOrder) || HARMLESS.test(groupOf(thing.object.apiVersion))) return [];
-    const near = claimsNear(thing, view).filter(
+    // what its spec no longer names may go
+    const near = [...new Set([was, is].flatMap((one) => (one ? claimsNear(one, view) : [])))].filter(
       (one) => dataOf(one, view) === 'lost' && !isOfSibling(thing, one, view),
     );
     return asked(
@@ -61,6 +64,15 @@ export const operators: ConsequenceRule = {
 /** The claims, volumes and copies that the operator of a custom resource has for it. */
 export function volumesOf(resource: Thing, view: ClusterView): Thing[] {
   return view.all().filter((one) => isData(one) && concerns(resource, one, view));
+}
+
+/** It names a claim where one is there: that is what a person fears for. */
+function writtenOver(order: Thing, view: ClusterView): Reaction[] {
+  const through = `${nameOf(order)} tells its operator to restore or to drop data. Policy Retain does not stop that. If this is an old order, take it out of the manifests`;
+  const near = claimsNear(order, view).filter(
+    ({ object }) => object.metadata.namespace === order.object.metadata.namespace,
+  );
+  return doubt(near.find((one) => isWrittenIn(order, one) || isFoundBy(order, one)) ?? near[0] ?? order, through);
 }
 
 function doubt(thing: Thing, through: string): Reaction[] {

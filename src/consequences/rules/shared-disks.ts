@@ -1,5 +1,6 @@
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
+import { diskKeysOf } from '../../inventory/same-disk.ts';
+import { isDisk } from '../../inventory/volume-handle.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { Thing } from '../thing.ts';
@@ -19,10 +20,8 @@ export function sharedDisksIn(view: ClusterView): SharedDisk[] {
     const pv = pvFactsOf(thing.object);
     return pv.handle !== undefined && isDisk(pv) ? [{ thing, pv }] : [];
   });
-  const byDisk = Map.groupBy(
-    disks,
-    ({ thing, pv }) => `${thing.endpoint} ${ec2VolumeIdOf(pv.handle) ?? `${pv.driver} ${pv.handle}`}`,
-  );
+  const diskOf = diskKeysOf(disks.map(({ pv }) => pv));
+  const byDisk = Map.groupBy(disks, ({ thing, pv }) => `${thing.endpoint} ${diskOf(pv) ?? ''}`);
   return [...byDisk.values()].flatMap((same) => {
     const claims = same.flatMap(({ pv }) => (pv.phase === 'Bound' ? (pv.claim ?? []) : []));
     return same

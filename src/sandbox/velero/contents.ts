@@ -1,3 +1,4 @@
+import { matchesGlob } from '../../model/glob.ts';
 import { matchesSelector } from '../controllers/objects.ts';
 import type { ServedResource } from '../controllers/resources.ts';
 import type { KubeObject } from '../types.ts';
@@ -51,7 +52,8 @@ function isAll(list: readonly string[] | undefined): boolean {
 
 function isNamed(list: readonly string[] | undefined, served: ServedResource): boolean {
   const { resource } = served.resource;
-  return list?.some((one) => [resource, resourceName(served), served.kind.toLowerCase()].includes(one)) === true;
+  const names = [resource, served.kind.toLowerCase()];
+  return list?.some((one) => names.includes(one) || matchesGlob(resourceName(served), one)) === true;
 }
 
 /** The volumes of a backup are those that the claims in it are bound to: volumes themselves have no namespace. */

@@ -52,7 +52,7 @@ it('takes the newest backup of before the incident start, not the newest there i
       spec: {
         backupName: 'hourly-20261120113000',
         includedNamespaces: ['shop'],
-        excludedResources: ['persistentvolumes', 'persistentvolumeclaims'],
+        excludedResources: ['persistentvolumes', 'persistentvolumeclaims', '*restores.*', '*restoresessions.*'],
         restorePVs: false,
       },
     },
