@@ -19,7 +19,12 @@ export function guardsOf({ claim, problems, own }: Match): Guard[] {
   return [...new Set(problems.map(({ code }) => code))].map((code) => ({
     name: code,
     object: `${claim.namespace}/${claim.name}`,
-    evidence: digestOf({ volume: own?.pv.handle ?? null, found: problems.filter((one) => one.code === code) }),
+    // a claim that was given up gets a new volume, and stays given up
+    evidence: digestOf(
+      code === 'no-volume'
+        ? code
+        : { volume: own?.pv.handle ?? null, found: problems.filter((one) => one.code === code) },
+    ),
     overridable: code === 'no-volume' || (own !== undefined && OVERRIDABLE.has(code)),
     ...(code === 'no-volume' && { means: 'To give up what such a claim had' }),
   }));

@@ -80,6 +80,19 @@ describe('pv/rebind and what a person overrides', () => {
     expect(itemsOf(planned).map(({ key }) => key)).toEqual(['data-kafka-0']);
   });
 
+  it('a claim that was given up stays given up when it has got a new volume', async () => {
+    const replacing = { ...input, newClaims: 'replace' };
+    const overrides = await said({ objects: around, volumes: [] });
+    const made = [claimObject({ uid: 'old-uid' }), pvObject({ phase: 'Bound' })];
+    const still = {
+      objects: [...around, ...made],
+      volumes: [ec2Volume('vol-0', { createTime: '2026-11-20T11:00:00Z' })],
+    };
+    const impactAt = '2026-11-20T10:00:00Z';
+    expect(await planIn(pvRebind, replacing, still, { impactAt })).toMatchObject({ effect: 'blocked' });
+    expect(await planIn(pvRebind, replacing, still, { impactAt, overrides })).toMatchObject({ effect: 'satisfied' });
+  });
+
   it('a claim that had another name before: its old volume is offered, taken by one word, and named where the claim is given up', async () => {
     const old = pvObject({ name: 'pv-9', claim: 'shop/store-kafka-0', handle: 'vol-9', phase: 'Released' });
     const still: Still = { objects: [...around, old], volumes: [ec2VolumeFor('vol-9', 'store-kafka-0')] };
