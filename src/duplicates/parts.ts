@@ -45,6 +45,8 @@ export interface Parts {
   readonly objectsOf: (path: string) => readonly Manifest[];
   /** Of what nobody in the input deploys. */
   readonly appliedFrom: (path: string) => readonly Manifest[];
+  /** A file beside or below a kustomization that does not name it. */
+  readonly isLeftOut: (path: string) => boolean;
   readonly builderOf: (path: string) => Owner | undefined;
   readonly build: (deployment: Deployment, folder: string) => readonly Manifest[];
   readonly problems: () => readonly NotRead[];
@@ -107,6 +109,7 @@ export function partsOf({
       (path) => !followed.has(byFolder.get(path)?.file ?? path) || byFile.get(path)?.[0]?.unrendered !== undefined,
     ),
     objectsOf,
+    isLeftOut,
     appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
     builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder, listed) : undefined),
     build: (asWritten, folder) => {

@@ -1,39 +1,32 @@
 import { basename } from 'node:path/posix';
 import type { NotRead } from '../ports/manifest-files.ts';
+import { type Arrival, arrived } from './arrival.ts';
 import { uncopiedAmong } from './artifacts.ts';
-import { clusterFolders, isItself, overlayRoots } from './bootstraps.ts';
-import {
-  componentsOf,
-  deploymentsOf,
-  filledIn,
-  filledWithin,
-  givenIn,
-  labelOf,
-  valuesIn,
-  type Deployment,
-} from './deployments.ts';
+import { clusterFolders, overlayRoots } from './bootstraps.ts';
+import { componentsOf, deploymentsOf, labelOf, valuesIn, type Deployment } from './deployments.ts';
 import { homeFolder, isArgoObject } from './identity.ts';
 import type { Kustomization } from './kustomization.ts';
 import { foldersAround } from './layout.ts';
 import { likeliestAmong } from './likeliest.ts';
 import type { Manifest, Owner } from './manifest.ts';
 import { type Missing, missingAmong } from './missing.ts';
-import { inNamespace } from './naming.ts';
 import { coveredBy, partsOf, readIn, type Parts, type Written } from './parts.ts';
 import { withoutCopies } from './printed.ts';
 import { type Repositories, repositoriesIn } from './repositories.ts';
-import { ownerOfMade } from './resource-sets.ts';
 import { takenUpTwice, type Built } from './taken-up.ts';
 import { switchedOffAmong, type SwitchedOff } from './switched-off.ts';
 import { trackedNamespaces } from './tracked-namespace.ts';
+import { unlistedAmong } from './unlisted.ts';
 import { unreadIn, type Reading, type Unread } from './unread.ts';
-import { withFilled, withVariables } from './variables.ts';
+import { withVariables } from './variables.ts';
 
 export interface Placement {
   /** Each object as often as it reaches a cluster, with its name there and with its owner. */
   readonly manifests: readonly Manifest[];
   /** Copies that a cluster has printed, and nobody deploys. */
   readonly leftOut: readonly Manifest[];
+  /** Not placed, though an owner outside the input may deploy them (unlisted.ts). */
+  readonly unlisted: readonly Manifest[];
   readonly problems: readonly NotRead[];
   readonly notSeen: readonly NotRead[];
   readonly unread: readonly Unread[];
@@ -55,6 +48,7 @@ export function readFrom({ owner, repository }: Deployment): string {
 }
 
 const AS_WRITTEN = {
+  unlisted: [],
   problems: [],
   notSeen: [],
   unread: [],
@@ -82,9 +76,11 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
   const rootOf = overlayRoots(found, parts);
   const inCluster = withCluster(clustersIn(found, parts, isHere), rootOf);
   const isOn = (one: Manifest): boolean => !switchedOff.has(one);
-  const queue: Arrival[] = parts.tops
-    .filter((top) => !covered.has(top))
-    .map((top) => ({ objects: inCluster(parts.appliedFrom(top).filter(isOn)), owner: parts.builderOf(top) }));
+  const loose = parts.tops.filter((top) => !covered.has(top));
+  const queue = loose.map((top): Arrival => ({
+    objects: inCluster(parts.appliedFrom(top).filter(isOn)),
+    owner: parts.builderOf(top),
+  }));
   const begun = new Map<string, Attempt>();
   const reached = new Set<string>();
   const attempts: Attempt[] = [];
@@ -137,7 +133,9 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
     if (isArgoObject(one) && !isPlaced) placed.push(marked);
   }
   const { unread, notSeen: unreadNamed } = unreadIn(readings, placed, written, parts);
+  const { unlisted, notSeen: unnamed } = unlistedAmong(loose, parts, kustomizations);
   return {
+    unlisted,
     manifests: [...placed, ...trackedNamespaces(placed)],
     ...trialsWith(parts, missing),
     unread,
@@ -146,7 +144,7 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
     whyTwice: (one) =>
       takenUpTwice(one, foldersOf(one, readings), new Map(kustomizations.map((each) => [each.folder, each]))),
     problems: parts.problems(),
-    notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed],
+    notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed, ...unnamed],
   };
 }
 
@@ -330,43 +328,6 @@ function forFolder(owner: Owner, folder: string): Owner {
     label: `${owner.label} (${folder})`,
     server: `that of ${owner.label} for ${folder}`,
     oneOf: owner,
-  };
-}
-
-/** Objects on their way into a cluster. */
-interface Arrival {
-  readonly objects: readonly Manifest[];
-  readonly owner: Owner | undefined;
-  readonly deployment?: Deployment;
-}
-
-function arrived(written: Manifest, { owner: around, deployment }: Arrival): Manifest {
-  const owner = ownerOfMade(written, around);
-  if (!owner) return written;
-  const isOpen = written.namespace === undefined && deployment?.namespace !== undefined;
-  const object = isOpen ? inNamespace(written, deployment.namespace) : written;
-  const { namespace } = object;
-  // an Application in the folder that it deploys was applied by somebody else first
-  if (object.deploys && object.madeBy === undefined && isItself(object, owner, deployment))
-    return {
-      ...object,
-      namespace,
-      deploysItself: true,
-      ...(owner.cluster !== undefined && { cluster: owner.cluster }),
-    };
-  const variables = deployment?.variables;
-  if (!variables) return { ...object, namespace, owner };
-  return {
-    ...withFilled(object, variables),
-    name: filledIn(object.name, variables),
-    namespace: namespace && filledIn(namespace, variables),
-    owner,
-    ...(`${namespace}/${object.name}`.includes('${') && { unfilled: `${namespace}/${object.name}` }),
-    ...(object.installs && { installs: filledWithin(object.installs, variables) }),
-    ...(object.deploys && {
-      deploys: filledWithin(object.deploys, variables),
-      given: givenIn(object, variables),
-    }),
   };
 }
 

@@ -21,7 +21,7 @@ interface List {
  * Undefined where only one does.
  */
 export function takenUpTwice(
-  { file, namespace }: Manifest,
+  { file, kind, name, namespace }: Manifest,
   built: readonly Built[],
   folders: Folders,
 ): string | undefined {
@@ -46,7 +46,9 @@ export function takenUpTwice(
     const all: readonly List[] = lists.get(at) ?? [];
     if (all.length > 1) {
       // one that puts the object into another namespace has no part in it
-      const same = all.filter(({ folder }) => ['', namespace].includes(folders.get(folder)?.naming.namespace ?? ''));
+      const same = all.filter(({ folder }) =>
+        ['', kind === 'Namespace' ? name : namespace].includes(folders.get(folder)?.naming.namespace ?? ''),
+      );
       const names = new Set((same.length > 1 ? same : all).map((one) => one.file));
       return names.size === 1
         ? `${at} stands more than once in ${[...names].join()}`

@@ -114,7 +114,10 @@ export async function compareScans(
     ...known.waiting,
   ];
   const files = later.files.map(({ shown }) => shown);
-  const undeployed = { before: inUndeployedEnvironments(earlier.manifests, standing.before), after: later.manifests };
+  const undeployed = {
+    before: [...inUndeployedEnvironments(earlier.manifests, standing.before), ...earlier.unlisted],
+    after: [...later.manifests, ...later.unlisted],
+  };
   const unaccounted = [
     ...unaccountedFor(standing, told, known.stuck.has, surroundings, files),
     ...unaccountedFor(undeployed, [], known.stuck.has, surroundings, files),

@@ -40,6 +40,8 @@ export interface InputRoot {
 export interface Scan {
   /** As they reach a cluster: with the names that kustomizations give them, and once for each owner. */
   readonly manifests: readonly Manifest[];
+  /** In folders that a kustomization above them does not name. They are not compared. */
+  readonly unlisted: readonly Manifest[];
   readonly scopes: ReadonlyMap<string, Scope>;
   readonly unreadable: readonly NotRead[];
   readonly ignored: readonly NotRead[];
@@ -63,6 +65,7 @@ export interface Scan {
 
 interface Gathered {
   readonly manifests: Manifest[];
+  readonly unlisted: Manifest[];
   readonly scopes: Map<string, Scope>;
   readonly unreadable: NotRead[];
   readonly ignored: NotRead[];
@@ -79,6 +82,7 @@ interface Gathered {
 export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles): Promise<Scan> {
   const into: Gathered = {
     manifests: [],
+    unlisted: [],
     scopes: new Map(),
     unreadable: [],
     ignored: [],
@@ -148,6 +152,7 @@ async function scanRoot(
   const placement = sources.size === 0 ? first : place(written, sources);
   const placed = placement.manifests;
   for (const manifest of placed) into.manifests.push(manifest);
+  for (const manifest of placement.unlisted) into.unlisted.push(manifest);
   into.objects += read.manifests.filter((one) => one.isPrinted).length - placement.leftOut.length;
   for (const { file, line, kind } of placement.leftOut)
     into.ignored.push({ file, line, reason: `${kind} was printed by a cluster, and nothing here deploys it` });

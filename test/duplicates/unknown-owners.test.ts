@@ -197,3 +197,29 @@ it('the mark of a Kustomization keeps nothing in the template of a chart', async
   const { changes } = await reportOn(before, { 'charts/shop/templates/all.yaml': settings('a') });
   expect(changes?.pruned.map(({ manifest: { name }, guard }) => [name, guard])).toEqual([['data', undefined]]);
 });
+
+it.each([
+  ['a folder of which it knows nothing', 'k8s/shop/pvc.yaml', listing('a.yaml'), ['data']],
+  ['its own folder', 'k8s/pvc.yaml', listing('a.yaml'), []],
+  ['a folder of which it names another file', 'k8s/shop/pvc.yaml', listing('a.yaml', 'shop/b.yaml'), []],
+  ['an archive', 'k8s/archive/pvc.yaml', listing('a.yaml'), []],
+])('a claim that a kustomization does not name goes from %s', async (_, file, listed, named) => {
+  const after = { 'k8s/kustomization.yaml': listed, 'k8s/a.yaml': settings('a'), 'k8s/shop/b.yaml': settings('b') };
+  const { changes } = await changeOf({ ...after, [file]: claim }, after);
+  expect(changes?.unaccounted.map(({ name }) => name)).toEqual(named);
+});
+
+it('a folder that no kustomization names is said not to be compared, and its claim may stay or be listed', async () => {
+  const before = {
+    'k8s/kustomization.yaml': listing('a.yaml'),
+    'k8s/a.yaml': settings('a'),
+    'k8s/shop/pvc.yaml': claim,
+  };
+  const stays = await reportOn(before, { 'k8s/a.yaml': settings('a', 'b') });
+  expect(stays).toMatchObject({
+    changes: { unaccounted: [] },
+    notSeen: [{ reason: expect.stringContaining('k8s/shop') as string }],
+  });
+  const listed = await reportOn(before, { 'k8s/kustomization.yaml': listing('a.yaml', 'shop/pvc.yaml') });
+  expect(listed).toMatchObject({ changes: { unaccounted: [] }, notSeen: [] });
+});
