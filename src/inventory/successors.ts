@@ -11,9 +11,12 @@ export interface LooseCopy {
   readonly way: readonly CloudSnapshot[];
 }
 
-/** All of the account, the oldest first. */
-export async function looseCopies(cloud: CloudReader, since: string | undefined): Promise<LooseCopy[]> {
-  const free = await cloud.volumes({ isFree: true });
+/** Those among the free disks of the account, the oldest first. */
+export async function looseCopies(
+  free: readonly CloudVolume[],
+  cloud: CloudReader,
+  since: string | undefined,
+): Promise<LooseCopy[]> {
   const loose = free.filter((one) => one.snapshotId !== undefined && isLooseCopy(one, since));
   const snapshots = await withOriginals(
     loose.flatMap(({ snapshotId }) => snapshotId ?? []),
@@ -33,7 +36,8 @@ export async function successorsOf(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const [byId, byOwner] = [Map.groupBy(disks, ({ id }) => id), Map.groupBy(disks, ownerOf)];
   const found = new Map<string, string[]>();
-  for (const { copy, way } of disks.length === 0 ? [] : await looseCopies(cloud, since)) {
+  const free = disks.length === 0 ? [] : await cloud.volumes({ isFree: true });
+  for (const { copy, way } of await looseCopies(free, cloud, since)) {
     const direct = way.flatMap(({ volumeId }) => byId.get(volumeId) ?? []);
     const tagged = way.flatMap((one) =>
       ownerOf(one) === undefined ? [] : (byOwner.get(ownerOf(one)) ?? []).filter((disk) => mayBeOf(one, disk)),

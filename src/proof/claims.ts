@@ -163,6 +163,9 @@ function ofAnotherLife(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | u
       : doubt(`which this cluster had before ${at.lost.join(' and ')} was lost`);
   // what the run has seen itself is newer than any dump
   const dumped = at.before.has(claim.name) ? undefined : at.dumped.get(claim.name);
+  const named = at.before.has(claim.name) || dumped !== undefined ? undefined : at.paired.get(name);
+  if (named?.startsWith('pvc-') && ![named, undefined].includes(disk.madeFor.pv) && named !== pv.name)
+    return doubt(`which was made as ${disk.madeFor.pv ?? ''}, and the manifests say that it was on ${named}`);
   const isIts = dumped === undefined || [disk.id, at.sources.get(disk.id)?.disk].includes(dumped);
   return isIts ? undefined : doubt(`and the manifests say that it was on ${dumped}`);
 }

@@ -22,6 +22,8 @@ export class Account {
   readonly volumes = new Map<string, Volume>();
   /** What somebody has saved with `kubectl get pv -o yaml`. */
   dump: readonly KubeObject[] = [];
+  /** The `volumeName` in a saved manifest of the claim. */
+  dumpedOn: string | undefined;
   /** Whether the driver writes the name of the cluster on disks. */
   readonly namesClusters: boolean;
   /** By the id of a disk or a snapshot: each write, in order. So an earlier state is a prefix of a later one. */

@@ -44,13 +44,17 @@ export const EVENTS = {
   'claim gets the disk of an earlier name': (account, volume, { remains }) => {
     giveUp(account, volume, remains);
     const earlier = `${remains === 'disk' ? 'shop' : 'earlier'}/was-${volume.name}`;
-    account.bind(volume.claim, account.makeDisk(account.tagsFor(earlier, 'prod', `pvc-of-${volume.name}`)));
+    const name = `pvc-of-${volume.name}`;
+    account.bind(volume.claim, account.makeDisk(account.tagsFor(earlier, 'prod', name)), name);
   },
   'staging gets a copy': (account, { disk, claim, name }) => {
     const snapshot = account.snapshot(disk, false);
     account.write(account.makeDisk(account.tagsFor(claim, 'staging', `staging-${name}`), snapshot));
   },
   'oldest snapshot expires': ({ snapshots }) => void snapshots.delete([...snapshots.keys()][0] ?? ''),
+  'claim is dumped': (account, { name }) => {
+    account.dumpedOn = name;
+  },
   'volumes are dumped': (account) => {
     account.dump = account.objects();
   },

@@ -48,6 +48,10 @@ const FOUND: readonly [string, Story][] = [
     'only snapshots with the tags of an earlier name are left',
     story('nothing', event('claim gets the disk of an earlier name'), DUMP, event('job copies all disks in use')),
   ],
+  [
+    'a dump of the claim names the volume of a disk that has the tags of an earlier name',
+    story('disk', event('claim gets the disk of an earlier name'), event('claim is dumped')),
+  ],
 ]; // prettier-ignore
 
 it.each(FOUND)('%s', async (_, told) => {
@@ -55,10 +59,13 @@ it.each(FOUND)('%s', async (_, told) => {
   expect(outcome).toEqual({ ...outcome, end: 'data is back' });
 });
 
-it('asks before it binds an earlier disk, where the dump names one that is gone', async () => {
-  const outcome = await tell(story('nothing', event('claim is made again'), DUMP));
-  expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
-});
+it.each([DUMP, event('claim is dumped')])(
+  'asks before it binds an earlier disk, where $what with one that is gone',
+  async (dump) => {
+    const outcome = await tell(story('nothing', event('claim is made again'), dump));
+    expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
+  },
+);
 
 it(
   'holds in random stories',

@@ -118,8 +118,9 @@ export class Recovery {
   }
 
   #still(): Still {
-    const { disks, snapshots, dump, now } = this.#account;
-    const text = [MANIFEST, ...dump].map((one) => JSON.stringify(one)).join('\n---\n');
+    const { disks, snapshots, dump, dumpedOn, now } = this.#account;
+    const claim = { ...MANIFEST, spec: { ...(MANIFEST['spec'] as object), volumeName: dumpedOn } };
+    const text = [claim, ...dump].map((one) => JSON.stringify(one)).join('\n---\n');
     return {
       objects: [nodeObject(), namespaceObject(), CLASS, ...this.#volumes(), ...(this.#claim ? [this.#claim] : [])],
       volumes: [...disks.values()],

@@ -2,6 +2,7 @@ import { textAt } from '../../src/inventory/fields.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import type { Account, Tags } from './account.ts';
 
+const MADE_AS = 'kubernetes.io/created-for/pv/name';
 const NAME = 'kubernetes.io/created-for/pvc/name';
 
 /**
@@ -50,6 +51,9 @@ function tracedIn(account: Account): Set<string> {
   const [disks, snapshots] = [[...account.disks.values()], [...account.snapshots.values()]];
   const traced = new Set([
     ...[...disks, ...snapshots].flatMap(({ id, tags }) => (namesClaim(tags) ? id : [])),
+    ...disks.flatMap(({ id, tags, snapshotId }) =>
+      !snapshotId && tags[MADE_AS] === (account.dumpedOn ?? '') ? id : [],
+    ),
     ...snapshots.flatMap(({ volumeId, tags }) => (namesClaim(tags) ? volumeId : [])),
     ...[...account.objects(), ...account.dump.filter(isBound)].flatMap(diskOfClaim),
   ]);

@@ -8,6 +8,7 @@ const TIES: Readonly<Record<Tie, string>> = {
   tags: 'it has the tags of the claim',
   snapshot: 'a snapshot of it has the tags of the claim',
   copy: 'somebody copied data of the claim to it',
+  'volume name': 'it was made as the PersistentVolume that the manifest of the claim names',
   'late copy': 'somebody made it after the incident start, perhaps for another cluster',
 };
 
@@ -24,7 +25,11 @@ export function askWhichHolder(claims: readonly Holders[]): Planned | undefined 
   return {
     effect: 'blocked',
     because: `${whyOf(first, of)}${more}`,
-    next: newestFirst(first).map((one) => `if ${idOf(one)} is right (${textOf(one)}): --choose ${of}=${idOf(one)}`),
+    next: [
+      ...newestFirst(first).map((one) => `if ${idOf(one)} is right (${textOf(one)}): --choose ${of}=${idOf(one)}`),
+      ...atOnce(doubted),
+      ...(first.gone === undefined ? [] : ['if none is right, look for a backup: velero backup get']),
+    ],
     lasting: true,
     evidence: [
       {
@@ -41,7 +46,7 @@ function isTangled({ all, gone }: Holders): boolean {
   const disks = all.flatMap((one) => ('disk' in one ? one : []));
   const snapshots = all.flatMap((one) => ('disk' in one ? [] : one));
   const tiedBy = (...ties: Tie[]): boolean => disks.some(({ by }) => ties.includes(by));
-  if (tiedBy('snapshot', 'copy') || snapshots.some(({ isKnown }) => !isKnown)) return true;
+  if (tiedBy('snapshot', 'copy', 'volume name') || snapshots.some(({ isKnown }) => !isKnown)) return true;
   if (gone !== undefined && all.length > 0)
     return disks.length > 0 || snapshots.every(({ snapshot }) => snapshot.volumeId !== gone);
   const isTaken = disks.some(({ user }) => user !== undefined);
@@ -53,10 +58,23 @@ function isTangled({ all, gone }: Holders): boolean {
   );
 }
 
+/** More claims make the command too long to read. */
+const AT_ONCE = 12;
+
+/** One command, where each claim has only one answer, and nothing speaks against it. */
+function atOnce(doubted: readonly Holders[]): string[] {
+  if (doubted.length < 2 || doubted.length > AT_ONCE) return [];
+  if (doubted.some(({ all, gone }) => all.length > 1 || gone !== undefined)) return [];
+  const choices = doubted.flatMap(({ claim, all }) =>
+    all.map((one) => `--choose ${claim.namespace}/${claim.name}=${idOf(one)}`),
+  );
+  return [`if that of each claim is right: ${choices.join(' ')}`];
+}
+
 function whyOf({ all, gone }: Holders, of: string): string {
   const ids = all.map(idOf).join(', ');
   if (gone !== undefined)
-    return `the manifests say that ${of} was on ${gone}, which is gone. Its data may be on ${ids}`;
+    return `the manifests say that ${of} was on ${gone}, and no such disk is found. Its data may be on ${ids}`;
   return all.length === 1
     ? `only ${ids} may have data of ${of}, and it does not have the tags of that claim`
     : `nothing tells which has the last data of ${of}: ${ids}`;

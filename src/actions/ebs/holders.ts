@@ -6,7 +6,7 @@ import { isMadeAfter, mayBeGivenUp } from '../../inventory/lately.ts';
 import { ownerOf } from '../../inventory/match.ts';
 import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
-import { looseCopies } from '../../inventory/successors.ts';
+import { looseCopies, type LooseCopy } from '../../inventory/successors.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
@@ -16,9 +16,10 @@ import { isOwnCopy } from './own-copies.ts';
 
 /**
  * What ties a disk to a claim. `snapshot`: it was taken of that disk, and has the claim's tags. `copy`: it was made from the claim's data.
+ * `volume name`: the manifest of the claim names a PersistentVolume, and the driver has written that name on it.
  * `late copy`: it has the claim's tags, and somebody else has made it since the disaster.
  */
-export type Tie = 'PersistentVolume' | 'manifests' | 'tags' | 'snapshot' | 'copy' | 'late copy';
+export type Tie = 'PersistentVolume' | 'manifests' | 'tags' | 'snapshot' | 'copy' | 'late copy' | 'volume name';
 
 /**
  * A disk with data, or the newest snapshot of one that is gone. `user` is another claim that a PersistentVolume or the manifests
@@ -32,7 +33,7 @@ export type Holder =
 export interface Holders {
   readonly claim: ExpectedClaim;
   readonly all: readonly Holder[];
-  /** The id of the disk that the manifests give to the claim, where that is gone. */
+  /** The disk or the PersistentVolume that the manifests give to the claim, where no such disk is there. */
   readonly gone?: string;
 }
 
@@ -68,8 +69,11 @@ export async function holdersOf(
   if (open.length === 0 || !sources.survey.cloud) return [];
   const named = pairsIn(sources, situation);
   const keys = new Set(open.map(keyOf));
-  const own = named.filter(({ of }) => keys.has(of));
-  const pairs = [...own, ...(await copiesOf(own, sources, cloud, impactAt))];
+  const free = await cloud.volumes({ isFree: true });
+  const lost = lostVolumesOf(open, sources);
+  const byName = byVolumeName(lost, [...sources.survey.cloud.volumes, ...free], sources.snapshots);
+  const own = [...named.filter(({ of }) => keys.has(of)), ...byName];
+  const pairs = [...own, ...copiesOf(own, sources, await looseCopies(free, cloud, impactAt))];
   const disks = await disksAmong(pairs, sources.survey, cloud);
   const left = await snapshotsLeft(pairs.flatMap(({ id }) => (disks.has(id) ? [] : id)), cloud, impactAt); // prettier-ignore
   const known = new Map(sources.snapshots.map(({ snapshot }) => [snapshot.id, ownerOf(snapshot)]));
@@ -86,7 +90,8 @@ export async function holdersOf(
       if (disk && user !== undefined) return first.by === 'copy' ? [] : [{ by: first.by, disk, user }];
       return snapshot ? [{ by: 'gone disk', snapshot, isKnown: known.get(snapshot.id) === keyOf(claim) }] : [];
     });
-    const gone = mine.find(({ id, by }) => by === 'manifests' && !disks.has(id))?.id;
+    const said = mine.filter(({ by }) => by === 'manifests' || by === 'volume name');
+    const gone = said.length > 0 ? said.find(({ id }) => !disks.has(id))?.id : unfoundOf(lost.get(keyOf(claim)), all);
     return { claim, all: withoutRestored(all), ...(gone !== undefined && { gone }) };
   });
 }
@@ -139,15 +144,38 @@ function pairsIn({ survey, pvs, dumped, snapshots }: Sources, when: Situation): 
   ];
 }
 
-async function copiesOf(
-  pairs: readonly Pair[],
-  { snapshots }: Sources,
-  cloud: CloudReader,
-  impactAt: string | undefined,
-): Promise<Pair[]> {
+/** By claim: the PersistentVolume that a driver had made for it, where only the manifest of the claim still names it. */
+function lostVolumesOf(claims: readonly ExpectedClaim[], { pvs, dumped }: Sources): Map<string, string> {
+  const there = new Set([...pvs.map(({ name }) => name), ...dumped.map(({ volume }) => volume)]);
+  return new Map(
+    claims.flatMap((one) =>
+      one.dumpedOn?.startsWith('pvc-') && !there.has(one.dumpedOn) ? [[keyOf(one), one.dumpedOn]] : [],
+    ),
+  );
+}
+
+function byVolumeName(
+  lost: ReadonlyMap<string, string>,
+  disks: readonly CloudVolume[],
+  snapshots: Sources['snapshots'],
+): Pair[] {
+  const claims = new Map([...lost].map(([of, volume]) => [volume, of]));
+  const taken = snapshots.flatMap(({ snapshot }) => (snapshot.isCopied ? [] : { ...snapshot, id: snapshot.volumeId }));
+  return [...disks, ...taken].flatMap(({ id, madeFor: { pv = '' } }) => {
+    const of = claims.get(pv);
+    return of === undefined ? [] : { by: 'volume name', id, of };
+  });
+}
+
+/** Nothing has the name of that volume. This speaks against a holder only if its tags name another one. */
+function unfoundOf(volume: string | undefined, all: readonly Holder[]): string | undefined {
+  return all.some((one) => ('disk' in one ? one.disk : one.snapshot).madeFor.pv !== undefined) ? volume : undefined;
+}
+
+function copiesOf(pairs: readonly Pair[], { snapshots }: Sources, loose: readonly LooseCopy[]): Pair[] {
   const byDisk = Map.groupBy(pairs, ({ id }) => id);
   const bySnapshot = new Map(snapshots.map(({ snapshot }) => [snapshot.id, ownerOf(snapshot)]));
-  return (await looseCopies(cloud, impactAt)).flatMap(({ copy, way }) =>
+  return loose.flatMap(({ copy, way }) =>
     way
       .flatMap(({ id, volumeId }) =>
         [bySnapshot.get(id) ?? [], (byDisk.get(volumeId) ?? []).map(({ of }) => of)].flat(),

@@ -17,6 +17,7 @@ import { wouldSwitchOn } from './held-objects.ts';
 import { withClaimsKept } from './kept-claims.ts';
 import { strippedOf } from './strip.ts';
 import { unmetNeeds } from './unmet-needs.ts';
+import { type Freed, freedVolumes } from './freed-volumes.ts';
 import { isNamed } from './named-kinds.ts';
 
 /** One object of the directory, as it should be and as it is. */
@@ -63,6 +64,7 @@ export interface ApplySeen {
   readonly twice: readonly { readonly key: string; readonly files: readonly string[] }[];
   readonly wouldBeEmpty: readonly EmptyClaim[];
   readonly unready: readonly Unready[];
+  readonly freed: readonly Freed[];
   /** What workloads of the directory need and nobody has, as a warning. */
   readonly unmet?: string;
 }
@@ -112,6 +114,7 @@ export async function observeApply(
     twice,
     wouldBeEmpty: await emptyClaims(begun, world, situation),
     unready: await unreadyDatabases(databases, kube),
+    freed: await freedVolumes(databases, kube, situation),
   };
 }
 

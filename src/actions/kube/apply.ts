@@ -193,11 +193,12 @@ function refusals(given: ApplyInput, seen: ApplySeen, about: string | undefined)
   const rows = seen.wanted.flatMap((one) =>
     findings(one, given, seen).map((found): Refusal => ({ key: one.key, file: one.file, ...found })),
   );
-  const empty = seen.wouldBeEmpty.map(({ claim, volume, set, isNew }) => ({
+  const empty = seen.wouldBeEmpty.map(({ claim, volume, set, isNew, isFree }) => ({
     key: set,
     ...(isNew && { guard: emptyGuard({ claim, volume }) }),
     text: `${set} would start on new, empty volumes: ${claim} is not there, but ${volume} waits for it; pv/rebind comes first`,
     next: [
+      ...(isFree ? [`if ${volume} is right for it: --choose ${claim}=${volume}`] : []),
       about === undefined || claim.startsWith(`${about}/`)
         ? addStepLine(
             'pv/rebind',
@@ -231,7 +232,7 @@ function refusals(given: ApplyInput, seen: ApplySeen, about: string | undefined)
           next: ['name the directory of that namespace; if this one is right, say "namespace" in the step'],
         },
       ];
-  return [...others, ...unmatched, ...twice, ...rows, ...empty, ...unready];
+  return [...others, ...unmatched, ...twice, ...rows, ...empty, ...unready, ...(empty.length > 0 ? [] : seen.freed)];
 }
 
 /** The run is about one namespace, and each manifest for another: a slip in the path would change what is well. */

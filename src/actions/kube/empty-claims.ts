@@ -16,6 +16,8 @@ export interface EmptyClaim {
   readonly set: string;
   /** A provisioner made the volume after the incident start. */
   readonly isNew: boolean;
+  /** Somebody has taken its `claimRef` off: only the tags of its disk name the claim. */
+  readonly isFree: boolean;
 }
 
 interface Begun {
@@ -39,6 +41,7 @@ export async function emptyClaims(
   ]);
   const there = new Set(living.flat().map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name}`));
   const volumes = withOwners(pvs, await straysIn(spaces, pvs, world, situation));
+  const free = new Set(pvs.flatMap(({ claim, name }) => (claim ? [] : name)));
   const found = makers.flatMap(({ key, object }) => {
     const isDatabase = operatorOf(object) !== undefined;
     const own = isDatabase ? ofDatabase(object, volumes, situation) : ofSet(object, volumes);
@@ -47,7 +50,7 @@ export async function emptyClaims(
     const hasOld = isDatabase && own.some((pv) => there.has(labelOf(pv)) && pv.phase === 'Bound' && !isNew(pv));
     return own
       .filter((pv) => !there.has(labelOf(pv)) && !(hasOld && isNew(pv)))
-      .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv) }));
+      .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv), isFree: free.has(pv.name) }));
   });
   return found.filter((one) => !one.isNew || !isOverridden(emptyGuard(one), situation));
 }

@@ -104,3 +104,19 @@ it('lets a person decide where only a new volume waits', async () => {
     guards: [{ name: 'new-volume', object: 'shop/orders-1', overridable: true }],
   });
 });
+
+it.each([
+  ['a driver has made', { name: 'pvc-1' }, CLUSTER, 'blocked'],
+  ['Kubernetes has bound before', { name: 'by-hand', boundByController: true }, CLUSTER, 'blocked'],
+  ['a driver has made, for another operator', { name: 'pvc-1' }, KAFKA, 'blocked'],
+  ['nobody has used', { name: 'local-1' }, CLUSTER, 'changes'],
+  [
+    'is of another class',
+    { name: 'pvc-1' },
+    CLUSTER.replace('instances: 3', 'storage: {storageClass: fast}'),
+    'changes',
+  ],
+])('a database beside a free volume that %s', async (_, like, manifest, effect) => {
+  const free = pvObject({ ...like, claim: undefined, phase: 'Available', driver: 'driver.longhorn.io' });
+  expect(await plan(manifest, [free])).toMatchObject({ effect });
+});

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import { prove } from '../../../src/proof/index.ts';
+import { make } from '../../consequences/objects.ts';
+import { claimObject, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { type Ec2Volume, stillWorld } from '../../inventory/still-world.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const impactAt = '2026-11-20T10:00:00Z';
+const dumpOf = (...names: string[]) =>
+  names.map((name) => ({
+    path: `/runbooks/m/${name}.yaml`,
+    text: JSON.stringify(make(`v1 PersistentVolumeClaim shop/${name}`, { spec: { volumeName: `pvc-${name}` } })),
+  }));
+const plan = (names: string[], volumes: Ec2Volume[]) =>
+  planIn(
+    ebsRestore,
+    { namespace: 'shop', manifests: 'm' },
+    { objects: [nodeObject()], files: dumpOf(...names), volumes },
+    { impactAt },
+  );
+
+it('finds disks that have only the name of their PersistentVolume, and offers them in one command', async () => {
+  const volumes = ['a', 'b'].map((name) => ec2Volume(`vol-${name}`, { tags: { CSIVolumeName: `pvc-${name}` } }));
+  expect(blockedBecause(await plan(['a', 'b'], volumes))).toContain('--choose shop/a=vol-a --choose shop/b=vol-b');
+});
+
+it.each([
+  ['that volume', { CSIVolumeName: 'pvc-a' }, 'satisfied'],
+  ['no volume', {}, 'satisfied'],
+  ['another volume', { CSIVolumeName: 'pvc-earlier' }, 'blocked'],
+])('the dump of a claim names a volume, and the tags of its only disk name %s', async (_, tags, effect) => {
+  const volumes = [ec2VolumeFor('vol-a', 'a', {}, tags)];
+  expect(await plan(['a'], volumes)).toMatchObject({ effect });
+
+  const pv = pvObject({ name: 'by-hand', claim: 'shop/a', uid: 'new-uid', phase: 'Bound', handle: 'vol-a' });
+  const made = { ...pv, metadata: { ...pv.metadata, creationTimestamp: '2026-11-20T11:00:00Z' } };
+  const objects = [nodeObject(), made, claimObject({ name: 'a', volumeName: 'by-hand' })];
+  const places = [{ endpoint: 'cluster', namespace: 'shop' }] as const;
+  const world = stillWorld({ objects, volumes, files: dumpOf('a') });
+  const findings = await prove({ places, manifests: ['/runbooks/m'], since: impactAt }, world);
+  expect(findings.some(({ text }) => text.includes('the manifests say that it was on pvc-a'))).toBe(
+    effect === 'blocked',
+  );
+});
