@@ -3,7 +3,7 @@ import type { Link, NotRead, Repository } from '../ports/manifest-files.ts';
 import { artifactTops } from './artifact-tops.ts';
 import { componentsOf, labelOf, type Deployment } from './deployments.ts';
 import type { ParameterFile } from './generators.ts';
-import { homeFolder, isArgoObject } from './identity.ts';
+import { homeFolder } from './identity.ts';
 import { patchSourcesOf, type Kustomization, type PatchSource } from './kustomization.ts';
 import { kustomizer } from './kustomize.ts';
 import { foldersAround, inRepository, layoutOf, type Layout } from './layout.ts';
@@ -43,8 +43,6 @@ export interface Parts {
   readonly isKustomization: (path: string) => boolean;
   readonly isChart: (folder: string) => boolean;
   readonly objectsOf: (path: string) => readonly Manifest[];
-  /** Of what nobody in the input deploys. */
-  readonly appliedFrom: (path: string) => readonly Manifest[];
   /** A file beside or below a kustomization that does not name it. */
   readonly isLeftOut: (path: string) => boolean;
   readonly builderOf: (path: string) => Owner | undefined;
@@ -101,7 +99,6 @@ export function partsOf({
     const objects = kustomization ? kustomize.build(kustomization) : (byFile.get(path) ?? []);
     return objects.some(isSet) ? objects.flatMap(withMade) : objects;
   };
-  const isLeftOut = leftOutAmong(byFolder, given);
   return {
     ...folders,
     tops: [...plain, ...rootsOf(kustomizations, byFolder, used)].filter(
@@ -109,8 +106,7 @@ export function partsOf({
       (path) => !followed.has(byFolder.get(path)?.file ?? path) || byFile.get(path)?.[0]?.unrendered !== undefined,
     ),
     objectsOf,
-    isLeftOut,
-    appliedFrom: (path) => (isLeftOut(path) ? objectsOf(path).filter(isArgoObject) : objectsOf(path)),
+    isLeftOut: leftOutAmong(byFolder, given),
     builderOf: (path) => (byFolder.has(path) ? builderOf(path, byFolder, listed) : undefined),
     build: (asWritten, folder) => {
       const own = byFolder.get(folder);

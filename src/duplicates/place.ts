@@ -75,12 +75,9 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
   const placed: Manifest[] = [];
   const rootOf = overlayRoots(found, parts);
   const inCluster = withCluster(clustersIn(found, parts, isHere), rootOf);
-  const isOn = (one: Manifest): boolean => !switchedOff.has(one);
   const loose = parts.tops.filter((top) => !covered.has(top));
-  const queue = loose.map((top): Arrival => ({
-    objects: inCluster(parts.appliedFrom(top).filter(isOn)),
-    owner: parts.builderOf(top),
-  }));
+  const applied = (top: string): Manifest[] => inCluster(appliedFrom(top, parts, switchedOff));
+  const queue = loose.map((top): Arrival => ({ objects: applied(top), owner: parts.builderOf(top) }));
   const begun = new Map<string, Attempt>();
   const reached = new Set<string>();
   const attempts: Attempt[] = [];
@@ -146,6 +143,12 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
     problems: parts.problems(),
     notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed, ...unnamed],
   };
+}
+
+/** Of what nobody in the input deploys. An Application is often applied by hand, also beside a kustomization that does not name it. */
+function appliedFrom(path: string, { objectsOf, isLeftOut }: Parts, switchedOff: SwitchedOff): Manifest[] {
+  const isOut = isLeftOut(path);
+  return objectsOf(path).filter((one) => (!isOut || isArgoObject(one)) && !switchedOff.has(one));
 }
 
 /** One deployment of one manifest, and whether one of its folders cannot be built. */

@@ -9,6 +9,7 @@ import { startVelero } from '../cluster/gitops/velero.ts';
 import { applyObjects, type KubeObject } from '../cluster/rights.ts';
 import { deleting, make, patching } from '../consequences/objects.ts';
 import { assertCode } from '../e2e/program.ts';
+import { ORDER, ORDER_KIND, ORDERS } from './world/restore-order.ts';
 
 /** Optional, in CI too: they are built only where somebody asks for it (docs/real-gitops.md). */
 const noVelero = await whyNot(veleroFolder);
@@ -37,20 +38,6 @@ function statefulSet(name: string): KubeObject {
     spec: { serviceName: name, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
   };
 }
-
-const ORDERS = '/apis/example.com/v1/namespaces/shop/ledgerrestores';
-const ORDER = { apiVersion: 'example.com/v1', kind: 'LedgerRestore', metadata: { name: 'march' } };
-const ORDER_KIND = {
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: { name: 'ledgerrestores.example.com' },
-  spec: {
-    group: 'example.com',
-    scope: 'Namespaced',
-    names: { kind: 'LedgerRestore', plural: 'ledgerrestores' },
-    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
-  },
-};
 
 describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, () => {
   const API = '/apis/velero.io/v1/namespaces/velero';

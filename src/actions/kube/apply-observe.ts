@@ -52,6 +52,8 @@ export interface ApplySeen {
   readonly hooks: readonly string[];
   /** Orders that were carried out before they were exported. They are left out too, and a person must know it. */
   readonly finished: readonly string[];
+  /** Restores of Velero that were never carried out. They are left out, unless `only` names them. */
+  readonly restores: readonly string[];
   readonly wanted: readonly Wanted[];
   readonly namespaces: Readonly<Record<string, NamespaceState>>;
   /** What the directory itself brings, whether or not it was looked at this time. */
@@ -78,7 +80,9 @@ export async function observeApply(
   const kube = world.kube(situation.endpoint);
   const read = await readManifests(world, given.path, situation.baseDir);
   const own = read.filter(({ object }) => !isMadeByOwner(object));
-  const manifests = own.filter(({ object }) => !runsLater(object) && !isFinished(object));
+  const due = own.filter(({ object }) => !runsLater(object) && !isFinished(object));
+  const restores = due.filter(({ object }) => given.only === undefined && isVeleroRestore(object));
+  const manifests = due.filter((one) => !restores.includes(one));
   const limit = pLimit(8);
   // as with kubectl -n: pv/rebind and the last look read the same manifests in this way
   const place = given.namespace ?? situation.about;
@@ -106,6 +110,7 @@ export async function observeApply(
     ...(unmet !== undefined && { unmet }),
     hooks: namesOf(own.filter(({ object }) => runsLater(object))),
     finished: namesOf(own.filter(({ object }) => !runsLater(object) && isFinished(object))),
+    restores: namesOf(restores),
     wanted,
     namespaces,
     makes: makesOf(placed),
@@ -130,6 +135,11 @@ function runsLater({ metadata: { annotations = {} } }: KubeObject): boolean {
     const moments = annotations[key]?.split(',').map((one) => one.trim()) ?? [];
     return moments.length > 0 && moments.every((one) => later.test(one));
   });
+}
+
+/** Teams keep one in Git to fill a new cluster. It would write an old backup over the data, without the checks of `velero/restore`. */
+function isVeleroRestore({ apiVersion, kind }: KubeObject): boolean {
+  return kind === 'Restore' && groupOf(apiVersion) === 'velero.io';
 }
 
 function placesOf(objects: readonly KubeObject[]): string[] {

@@ -81,7 +81,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
 }
 
 /** What was left out of the manifests, and which operator nobody has tried. */
-function mindOf({ finished, wanted, unmet }: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
+function mindOf({ finished, restores, wanted, unmet }: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
   const kept = wanted.flatMap(({ key, keepsClaims }) => (keepsClaims ? [key] : []));
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
@@ -94,6 +94,9 @@ function mindOf({ finished, wanted, unmet }: ApplySeen, open: readonly Wanted[])
     untriedText(open.map(({ object }) => object)),
     open.length === 0 && finished.length > 0
       ? `drctl did not make these again, because they were carried out before: ${finished.join(', ')}`
+      : undefined,
+    restores.length > 0
+      ? `drctl does not make ${restores.join(', ')} of the manifests: Velero could write an old backup over the data. To restore from a backup, use a step with velero/restore`
       : undefined,
     kept.length > 0
       ? `${kept.join(', ')} ${kept.length === 1 ? 'keeps its' : 'keep their'} claims, though the manifest says persistentVolumeClaimRetentionPolicy: Delete`

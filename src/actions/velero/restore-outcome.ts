@@ -56,7 +56,7 @@ export function outcomeOf(
     return {
       effect: 'satisfied',
       because: `restore ${name} is ${phase}, and all ${expect.length} expected objects are there`,
-      ...keptAsTheyWere(claims, others),
+      ...mindOf(failedText(restore), ...keptAsTheyWere(claims, others)),
     };
   if (phase === 'Completed') {
     const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet). If nothing else makes that, ${forgetLine(name, veleroNamespace)}`;
@@ -116,15 +116,23 @@ function withoutData(claims: readonly RestoredClaim[], state: RestoredClaim['sta
   return names.length === 0 ? [] : [`${names.join(', ')} ${what}`];
 }
 
+/** The step expects only some of the objects. Others may be missing. */
+function failedText(restore: KubeObject): string | undefined {
+  const [phase, { name }] = [textAt(restore, 'status', 'phase') ?? '', restore.metadata];
+  return phase === 'Completed'
+    ? undefined
+    : `Restore ${name} ended ${phase}, so objects that this step does not expect may be missing. See which: velero restore describe ${name} --details`;
+}
+
 /** Velero leaves an object alone that is there. */
-function keptAsTheyWere(claims: readonly RestoredClaim[], others: readonly string[]): { readonly mind?: string } {
+function keptAsTheyWere(claims: readonly RestoredClaim[], others: readonly string[]): (string | undefined)[] {
   const names = claims.filter(({ state }) => state === 'older').map(({ name }) => name);
-  return mindOf(
+  return [
     names.length === 0
       ? undefined
       : `${names.join(', ')} was there before the disaster: no data of the backup came into it`,
     others.length === 0
       ? undefined
       : `Velero did not restore ${others.join(', ')}, because that was there already. It may differ from the backup`,
-  );
+  ];
 }

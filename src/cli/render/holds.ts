@@ -72,12 +72,8 @@ function stoppedText({ target, holds, unseen }: StandingHolds, width: number, sh
         .toSorted((a, b) => Number(a.startsWith('drctl run')) - Number(b.startsWith('drctl run'))),
       width,
     ),
-    // A run that is not over starts them at its end. That stands last: on a small screen only the end is seen.
-    ...withHead(
-      'A run has not ended, and will start what it has stopped. To continue it:',
-      commands.filter(isResume),
-      width,
-    ),
+    // A run that is not over may start them at its end. That stands last: on a small screen only the end is seen.
+    ...withHead('A run that has stopped some of this has not ended. To continue it:', commands.filter(isResume), width),
     ...unseenLines(target, unseen, width),
   ];
   return `${lines.join('\n')}\n`;

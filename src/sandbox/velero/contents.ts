@@ -1,4 +1,4 @@
-import { matchesGlob } from '../../model/glob.ts';
+import picomatch from 'picomatch';
 import { matchesSelector } from '../controllers/objects.ts';
 import type { ServedResource } from '../controllers/resources.ts';
 import type { KubeObject } from '../types.ts';
@@ -53,7 +53,7 @@ function isAll(list: readonly string[] | undefined): boolean {
 function isNamed(list: readonly string[] | undefined, served: ServedResource): boolean {
   const { resource } = served.resource;
   const names = [resource, served.kind.toLowerCase()];
-  return list?.some((one) => names.includes(one) || matchesGlob(resourceName(served), one)) === true;
+  return list?.some((one) => names.includes(one) || picomatch.isMatch(resourceName(served), one)) === true;
 }
 
 /** The volumes of a backup are those that the claims in it are bound to: volumes themselves have no namespace. */

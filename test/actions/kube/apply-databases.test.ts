@@ -120,3 +120,12 @@ it.each([
   const free = pvObject({ ...like, claim: undefined, phase: 'Available', driver: 'driver.longhorn.io' });
   expect(await plan(manifest, [free])).toMatchObject({ effect });
 });
+
+it('leaves a Restore of Velero out, and says so: it would write an old backup over the data', async () => {
+  const restore = 'apiVersion: velero.io/v1\nkind: Restore\nmetadata: {name: first}\nspec: {backupName: old}\n';
+  const planned = await plan(`${CLUSTER}---\n${restore}`, []);
+  expect(planned).toMatchObject({
+    items: [{ key: 'Cluster/shop/orders' }],
+    mind: expect.stringContaining('does not make Restore/first') as string,
+  });
+});
