@@ -24,6 +24,7 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
+import { restartedFindings } from './restarted-deployers.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
 import {
@@ -56,8 +57,10 @@ export const prove: Prover = async (recovered, world) => {
     return findings.map((one) => withPlace(one, place.endpoint, recovered));
   });
   const gone = seen(async () => goneFindings(setAside, await disksOf(setAside.filter(isEbsId), world)));
-  const beside = [gone, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(async (findings) =>
-    (await findings).map((one) => withPlace(one, 'cluster', recovered)),
+  const own = places.flatMap(({ endpoint, namespace }) => (endpoint === 'cluster' ? namespace : []));
+  const restarted = seen(() => restartedFindings(own, world.kube('cluster')));
+  const beside = [gone, restarted, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
+    async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)),
   );
   const all = [...found, ...beside];
   return [...unread, ...(await Promise.all(all)).flat()];

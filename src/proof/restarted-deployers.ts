@@ -1,0 +1,49 @@
+import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../inventory/flux.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import { HOLD_NOTES } from '../model/hold-mark.ts';
+import { isJsonObject } from '../model/json.ts';
+import type { Finding } from '../model/proof.ts';
+import { commandLine } from '../model/quote.ts';
+import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+
+const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, ...FLUX_DEPLOYERS];
+
+/**
+ * Deployers of these namespaces that drctl has stopped, and that somebody else has started again. Nobody has asked what they delete, so what
+ * looks recovered now may be gone a minute later. Only those on the target's own cluster are looked at, where they may be listed.
+ */
+export async function restartedFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
+  const found = DEPLOYERS.map(async ({ kind, versions }) => {
+    const version = await servedOf(kind, versions, kube);
+    if (version === undefined) return [];
+    const listed = kube.facts(version, kind, {}, (one) =>
+      isRestarted(one) && placesOf(one).some((place) => namespaces.includes(place)) ? [findingOf(one)] : [],
+    );
+    return (await unlessForbidden(listed, [])).flat();
+  });
+  return (await Promise.all(found)).flat();
+}
+
+function isRestarted({ kind, metadata: { annotations = {} }, spec }: KubeObject): boolean {
+  if (kind !== 'Application') return HOLD_NOTES.field in annotations && fieldOf(spec, 'suspend') !== true;
+  const automated = fieldOf(spec, 'syncPolicy', 'automated');
+  return HOLD_NOTES.freeze in annotations && isJsonObject(automated) && automated['enabled'] !== false;
+}
+
+function placesOf(deployer: KubeObject): string[] {
+  if (deployer.kind !== 'Application') return fluxNamespacesOf(deployer);
+  const listed = [fieldOf(deployer, 'spec', 'destination'), ...listAt(deployer, 'status', 'resources')];
+  return listed.flatMap((one) => textAt(one, 'namespace') ?? []);
+}
+
+function findingOf({ kind, metadata: { namespace = '', name } }: KubeObject): Finding {
+  const off = kind === 'Application' ? { syncPolicy: { automated: null } } : { suspend: true };
+  const resource = kind === 'Application' ? 'applications.argoproj.io' : kind.toLowerCase();
+  const patch = ['patch', resource, name, '--type=merge', '-p', JSON.stringify({ spec: off })];
+  return {
+    state: 'unseen',
+    text: `${kind} ${namespace}/${name} was stopped by drctl, and somebody has started it again. It may delete what was just brought back. If that was not meant, stop it again: ${commandLine(['kubectl', '-n', namespace, ...patch])}`,
+    look: 'drctl status',
+  };
+}
