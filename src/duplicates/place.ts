@@ -74,7 +74,8 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
   const switchedOff = switchedOffIn(found, parts, covered, isHere, kustomizations);
   const placed: Manifest[] = [];
   const rootOf = overlayRoots(found, parts);
-  const inCluster = withCluster(clustersIn(found, parts, isHere), rootOf);
+  const isDeployed = deployedAmong(found, parts, isHere);
+  const inCluster = withCluster(clusterFolders(found, parts.layout, isDeployed), rootOf);
   const loose = parts.tops.filter((top) => !covered.has(top));
   const applied = (top: string): Manifest[] => inCluster(appliedFrom(top, parts, switchedOff));
   const queue = loose.map((top): Arrival => ({ objects: applied(top), owner: parts.builderOf(top) }));
@@ -118,8 +119,7 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
       }
   };
   arrive();
-  // what deploys itself, as Flux's own Kustomization does, is reached from nowhere else; all others are reached from there
-  for (const one of found.toSorted((a, b) => distanceOf(a) - distanceOf(b))) {
+  for (const one of rootsFirst(found, isDeployed)) {
     if (reached.has(wayOf(one, rootOf)) || switchedOff.has(one)) continue;
     const known = placed.length;
     const [marked = one] = inCluster([one]);
@@ -211,6 +211,12 @@ function foldersOf({ owner }: Manifest, readings: readonly Reading[]): readonly 
   );
 }
 
+/** What deploys itself is reached from nowhere else: Flux's own Kustomization, or an app of apps in its own folder. All others are reached from there. */
+function rootsFirst(found: readonly Manifest[], isDeployed: (one: Manifest) => boolean): Manifest[] {
+  const ranked = found.map((one) => ({ one, rank: distanceOf(one) + (isDeployed(one) ? 0.5 : 0) }));
+  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ one }) => one);
+}
+
 const MAX_DISTANCE = 1000;
 
 /** From where the deployment of a cluster begins: what the Flux Operator makes, then what deploys itself, the outermost folder first. */
@@ -275,22 +281,22 @@ function switchedOffIn(
   );
 }
 
-function clustersIn(
+/** Tells the deployers that lie in a folder which another one reads. */
+function deployedAmong(
   found: readonly Manifest[],
   parts: Parts,
   isHere: (deployment: Deployment) => boolean,
-): readonly string[] {
+): (one: Manifest) => boolean {
   const deployers = new Map<string, Set<string>>();
   for (const one of found)
     for (const path of deploymentsOf(one)
       .filter(isHere)
       .flatMap((deployment) => coveredBy(deployment, parts)))
       deployers.set(path, (deployers.get(path) ?? new Set()).add(labelOf(one)));
-  const isDeployed = (one: Manifest): boolean =>
+  return (one) =>
     [one.file, ...foldersAround(one.file)].some((path) =>
       [...(deployers.get(path) ?? [])].some((label) => label !== labelOf(one)),
     );
-  return clusterFolders(found, parts.layout, isDeployed);
 }
 
 /**

@@ -78,3 +78,19 @@ it.each(['./', '.', '""', '/', './top', '/top', 'top/'])('Flux that begins at %s
     'deletes PersistentVolumeClaim data',
   ]);
 });
+
+it.each(['docs', 'wiki'])('an app of apps in its own folder prunes %s, however the files sort', async (name) => {
+  const stays = {
+    'apps/root.yaml': application('root', 'apps'),
+    'apps/shop.yaml': application('shop', 'shop'),
+    'shop/a.yaml': other,
+  };
+  const goes = { [`apps/${name}.yaml`]: application(name, name), [`${name}/pvc.yaml`]: claim };
+  expect(await between({ ...stays, ...goes }, stays)).toMatchObject({
+    stuck: [],
+    waiting: [],
+    pruned: expect.arrayContaining([
+      expect.objectContaining({ manifest: expect.objectContaining({ name }) as object }),
+    ]) as object,
+  });
+});

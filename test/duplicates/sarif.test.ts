@@ -23,6 +23,15 @@ async function sarifOf(files: Record<string, string>): Promise<Sarif> {
 }
 
 describe('SARIF', () => {
+  it('says which names were not compared, and that no deployer was read', async () => {
+    const claim = manifest('v1', 'PersistentVolumeClaim', 'data');
+    const { runs } = await sarifOf({ 'a/claim.yaml': claim, 'b/claim.yaml': claim });
+    expect(runs[0].results.map(({ message }) => message.text)).toEqual([
+      expect.stringContaining('PersistentVolumeClaim data'),
+      expect.stringContaining('No Application or Flux Kustomization was read'),
+    ]);
+  });
+
   it('has a result for each finding, at its first place, with the others beside it', async () => {
     const { version, runs } = await sarifOf({
       'a b.yaml': application('x', 'p'),

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type { Occurrence } from '../../duplicates/explain.ts';
 import type { DuplicatesReport, Finding } from '../../operations/duplicates.ts';
 import { VERSION } from '../version.ts';
+import { unplacedTexts } from './duplicates.ts';
 import { forkText, notJudgedTexts, prunedRow, redirectionText } from './duplicates-changes.ts';
 import { handoversTold } from './duplicates-handovers.ts';
 
@@ -62,6 +63,7 @@ export function duplicatesSarif(report: DuplicatesReport): unknown {
           ),
           ...deletionResults(report, false),
           ...notSeenResults(report),
+          ...unplacedTexts(report).map((text) => result('not-seen', 'note', text, [WHOLE])),
           ...report.unreadable.map((one) =>
             result('unreadable', one.passes ? 'warning' : 'error', `${one.file} is not compared: ${one.reason}`, [one]),
           ),

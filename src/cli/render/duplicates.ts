@@ -83,8 +83,7 @@ export function duplicatesText(whole: DuplicatesReport, look: Look): string {
     ...unrenderedLines(report, look.width),
     ...notSeenLines(report.notSeen, look.width),
     ...unusedLines(report, look.width),
-    ...apartLines(report.apart, look.width),
-    ...(report.hasDeployer || countOf(report, 'possible') === 0 ? [] : [...wrapped(NO_DEPLOYER, look.width), '']),
+    ...unplacedTexts(report).flatMap((text) => [...wrapped(text, look.width), '']),
     ...wrapped(summaryOf(report), look.width),
   ];
   return `${lines.join('\n')}\n`;
@@ -224,11 +223,13 @@ function notSeenLines(notSeen: readonly NotRead[], width: number): string[] {
   ];
 }
 
-function apartLines(apart: DuplicatesReport['apart'], width: number): string[] {
-  if (apart.length === 0) return [];
+/** What was not compared, because nothing in the input says where it goes. */
+export function unplacedTexts(report: DuplicatesReport): string[] {
+  const { apart, hasDeployer } = report;
   const names = listed(apart.map(({ kind, name }) => `${kind} ${name}`));
   const said = `${counted(apart.length, 'name')} without a namespace ${apart.length === 1 ? 'is' : 'are'} in several folders, which may go to different namespaces: ${names}. If they go to one, compare them with --namespace NS.`;
-  return [...wrapped(said, width), ''];
+  const isOpen = apart.length + countOf(report, 'possible') > 0;
+  return [...(apart.length === 0 ? [] : [said]), ...(isOpen && !hasDeployer ? [NO_DEPLOYER] : [])];
 }
 
 function unusedLines({ unusedAccepted: lines, duplicates }: DuplicatesReport, width: number): string[] {
