@@ -1,3 +1,4 @@
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { type Guard, isOverridden, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
@@ -24,17 +25,21 @@ export async function freedVolumes(
   situation: Situation,
 ): Promise<Freed[]> {
   if (databases.length === 0) return [];
-  const free = (await kube.facts('v1', 'PersistentVolume', {}, pvFactsOf)).filter(isFreed);
+  const pvs = await kube.facts('v1', 'PersistentVolume', {}, pvFactsOf);
+  const free = pvs.filter((pv) => isFreed(pv, situation));
+  const bound = new Set(pvs.flatMap(({ name, phase }) => (phase === 'Bound' ? name : [])));
   return databases.flatMap(({ key, object }) => {
-    const classes = classesIn(object);
-    const names = free.flatMap((pv) => (classes.length === 0 || classes.includes(pv.storageClass) ? pv.name : []));
+    const classes = valuesIn(object, CLASS);
+    const fitting = free.filter((pv) => classes.length === 0 || classes.includes(pv.storageClass));
+    const named = valuesIn(object, VOLUME).filter((one) => !bound.has(one));
+    const names = [...new Set([...named, ...fitting.map(({ name }) => name)])];
     const { namespace = '', name } = object.metadata;
     const means = 'If none of them has data that anybody needs';
     const guard: Guard = { name: 'free-volumes', object: `${namespace}/${name}`, evidence: digestOf(names), overridable: true, means }; // prettier-ignore
     if (names.length === 0 || isOverridden(guard, situation)) return [];
     const shown = names.slice(0, SHOWN);
     const more = names.length > SHOWN ? ` and ${names.length - SHOWN} more` : '';
-    const text = `${key} is not made yet: its operator may begin an empty database on a volume that was used before, and is free now: ${shown.join(', ')}${more}`;
+    const text = `${key} is not made yet: its operator may begin an empty database on a volume that may have data, and that no claim has: ${shown.join(', ')}${more}`;
     const next = [
       `see what they are: kubectl describe pv ${shown.join(' ')}`,
       ...shown.map(
@@ -45,13 +50,21 @@ export async function freedVolumes(
   });
 }
 
-/** A driver names a volume after the claim for which it makes it. On other volumes, Kubernetes leaves a mark when it binds them. */
-function isFreed({ claim, phase, name, boundByController }: PvFacts): boolean {
-  return !claim && phase === 'Available' && (name.startsWith('pvc-') || boundByController !== undefined);
+/**
+ * A driver names a volume after the claim for which it makes it. On other volumes, Kubernetes leaves a mark when it binds them. One that somebody
+ * has applied again since the disaster has neither.
+ */
+function isFreed({ claim, phase, name, boundByController, createdAt }: PvFacts, { impactAt }: Situation): boolean {
+  const wasUsed = name.startsWith('pvc-') || boundByController !== undefined || isMadeAfter(createdAt, impactAt);
+  return !claim && phase === 'Available' && wasUsed;
 }
 
-/** Each operator has its own place for the class. None is named where it takes the default. */
-function classesIn({ spec }: KubeObject): string[] {
-  const named = JSON.stringify(spec ?? {}).matchAll(/"(?:storageClass(?:Name)?|class)":"([^"]*)"/g);
-  return [...named].flatMap(([, name]) => name ?? []);
+/** None is named where the database takes the default. */
+const CLASS = /"(?:storageClass(?:Name)?|class)":"([^"]*)"/g;
+/** The template of its claims may name a volume that a person has written. */
+const VOLUME = /"volumeName":"([^"]+)"/g;
+
+/** Each operator has its own place for these fields. */
+function valuesIn({ spec }: KubeObject, field: RegExp): string[] {
+  return [...JSON.stringify(spec ?? {}).matchAll(field)].flatMap(([, value]) => value ?? []);
 }

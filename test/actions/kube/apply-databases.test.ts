@@ -129,3 +129,14 @@ it('leaves a Restore of Velero out, and says so: it would write an old backup ov
     mind: expect.stringContaining('does not make Restore/first') as string,
   });
 });
+
+it('makes no database over a volume that a person has written, unless a claim is on it', async () => {
+  const naming = CLUSTER.replace('instances: 3', 'storage: {pvcTemplate: {volumeName: by-hand}}');
+  const free = pvObject({ name: 'by-hand', claim: undefined, phase: 'Available' });
+  for (const objects of [[], [free]])
+    expect(blockedBecause(await plan(naming, objects))).toContain('--choose shop/CLAIM=by-hand');
+  const bound = pvObject({ name: 'by-hand', claim: 'shop/orders-1', phase: 'Bound' });
+  expect(await plan(naming, [bound, claim(1, 'primary')])).toMatchObject({ effect: 'changes' });
+  // it was applied again after the disaster, and the database would find it by a selector or by its class
+  expect(await plan(CLUSTER, [free], '2026-10-01T00:00:00Z')).toMatchObject({ effect: 'blocked' });
+});
