@@ -148,3 +148,14 @@ test('a custom resource may delete what is in a namespace that it no longer name
     'PersistentVolumeClaim shop/uploads: unknown, maybe',
   ]);
 });
+
+test.each([
+  ['postgresql.cnpg.io/v1 Cluster', 'cnpg.io/cluster', 0],
+  ['kafka.strimzi.io/v1beta2 Kafka', 'strimzi.io/cluster', 1],
+])(
+  'a new %s over claims whose disks are kept is a question only if its operator was not tried',
+  (kind, label, count) => {
+    const world = claimed('orders-1', 'Retain', { labels: { [label]: 'orders' } });
+    expect(after(world, applying(make(`${kind} shop/orders`), true))).toHaveLength(count);
+  },
+);

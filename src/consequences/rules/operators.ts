@@ -37,6 +37,7 @@ export const operators: ConsequenceRule = {
       return doubt(thing, `the controller of ${name} may delete copies of data for this, such as backups`);
     if (is && mayWriteOver(was, is)) return writtenOver(is, view);
     const volumes = volumesOf(thing, view);
+    if (!was && isAdopting(thing, volumes, view)) return [];
     const isOrder = !was && ORDERS.test(thing.object.kind);
     const named =
       isOrder || (was && ORDERS.test(thing.object.kind))
@@ -64,6 +65,11 @@ export const operators: ConsequenceRule = {
 /** The claims, volumes and copies that the operator of a custom resource has for it. */
 export function volumesOf(resource: Thing, view: ClusterView): Thing[] {
   return view.all().filter((one) => isData(one) && concerns(resource, one, view));
+}
+
+/** The real operator was seen to take such claims over (test/real/databases.test.ts), and their disks stay whatever it does to them. */
+function isAdopting({ object }: Thing, volumes: readonly Thing[], view: ClusterView): boolean {
+  return operatorOf(object)?.triedWith !== undefined && volumes.every((one) => dataOf(one, view) === 'kept');
 }
 
 /** It names a claim where one is there: that is what a person fears for. */
