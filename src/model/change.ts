@@ -113,3 +113,6 @@ export interface Scope {
   readonly atMost?: number;
   readonly worst: Risk;
 }
+
+/** Ends the `through` of a Consequence for data that an Application has elsewhere. No step of this target can keep that. */
+export const NOT_HERE = 'It is not on the cluster of this target, so drctl cannot see whether its disk is kept';

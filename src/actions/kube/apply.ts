@@ -86,7 +86,7 @@ function mindOf({ finished, restores, wanted, unmet }: ApplySeen, open: readonly
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
     held.length > 0
-      ? `Not applied, because drctl has switched ${held.length === 1 ? 'it' : 'them'} off: ${held.join(', ')}. After the recovery, drctl status says how to switch ${held.length === 1 ? 'it' : 'them'} on`
+      ? `Not applied, because drctl had switched ${held.length === 1 ? 'it' : 'them'} off: ${held.join(', ')}. After the recovery, drctl status says how to switch ${held.length === 1 ? 'it' : 'them'} on`
       : undefined,
     // what is there with another value, and stays so, was filled in
     placeholderText(wanted.filter((one) => open.includes(one) || !one.live || holds(one.live, one.object))),

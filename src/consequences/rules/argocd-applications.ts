@@ -1,6 +1,7 @@
 import { writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { runningHooksOf } from '../../inventory/running-hooks.ts';
+import { NOT_HERE } from '../../model/change.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -327,12 +328,11 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
     }));
 }
 
-function reactionOf({ thing, seen, isUnlisted }: Managed, through: string): Reaction {
+function reactionOf({ thing, seen, isUnlisted, isRemote }: Managed, through: string): Reaction {
   // an object on a cluster that is not this target's: its volume cannot be looked at
   if (seen) return { thing, through };
-  return isUnlisted || mayTakeAlong(thing.object)
-    ? { thing, through, data: 'unknown', may: true }
-    : { thing, through, data: 'lost' };
+  if (isUnlisted || mayTakeAlong(thing.object)) return { thing, through, data: 'unknown', may: true };
+  return { thing, through: isRemote ? `${through}. ${NOT_HERE}` : through, data: 'lost' };
 }
 
 export function cascades({ object }: Thing): boolean {

@@ -22,6 +22,8 @@ export interface Managed {
   readonly isMissing?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;
+  /** It was not seen, and its Application deploys to another cluster than that of Argo CD. */
+  readonly isRemote?: boolean;
   /** It stands for whatever the Application has on a cluster that Argo CD cannot look at. */
   readonly isUnlisted?: true;
 }
@@ -135,7 +137,15 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
     : named;
   const isMissing = textAt(one, 'health', 'status') === 'Missing';
   return WATCHED.has(kind) || (isRemote(application) && mayTakeAlong(named))
-    ? { thing: { endpoint: application.endpoint, object }, kind, prunable, isSynced, isMissing, seen: false }
+    ? {
+        thing: { endpoint: application.endpoint, object },
+        kind,
+        prunable,
+        isSynced,
+        isMissing,
+        seen: false,
+        isRemote: isRemote(application),
+      }
     : undefined;
 }
 

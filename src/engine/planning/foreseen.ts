@@ -1,4 +1,4 @@
-import { worstRisk, type Change, type Consequence, type Item } from '../../model/change.ts';
+import { worstRisk, type Change, type Consequence, type Item, NOT_HERE } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import { labelOf, objectKeyOf } from '../../model/object-ref.ts';
@@ -162,6 +162,7 @@ function lossesOf({ consequences = [] }: Change): Consequence[] {
 
 /** Why it is refused, and what makes it safe. */
 function lossText({ object, through }: Consequence): string {
+  if (through.endsWith(NOT_HERE)) return `this would delete ${labelOf(object)}, perhaps with its data. ${through}`;
   const { kind, namespace } = object;
   const fix =
     kind === 'PersistentVolumeClaim' && namespace !== undefined
