@@ -55,10 +55,15 @@ export function variablesNotSeen(manifests: readonly Manifest[]): NotRead[] {
     open
       .slice(0, 1)
       .map(({ file, line }) => ({ file, line, reason: `${lead}: ${listed([...new Set(open.map(labelOf))])}` }));
+  const unfilled = manifests.filter((one) => isManaged(one.owner) && hasVariable(one));
   return [
     ...said(
-      manifests.filter((one) => isManaged(one.owner) && hasVariable(one)),
+      unfilled.filter((one) => !hasFunction(one)),
       'drctl does not know the value of a variable in',
+    ),
+    ...said(
+      unfilled.filter(hasFunction),
+      'drctl does not apply the string functions of Flux, so these are not compared',
     ),
     ...said(
       manifests.filter(isSetByKustomize),
@@ -69,4 +74,9 @@ export function variablesNotSeen(manifests: readonly Manifest[]): NotRead[] {
 
 function hasVariable({ name, namespace = '' }: Manifest): boolean {
   return /\$[{(]/.test(`${name} ${namespace}`);
+}
+
+/** `${APP,,}` or `${APP/./-}`: more than a name and a default. */
+function hasFunction({ name, namespace = '' }: Manifest): boolean {
+  return /\$\{\w+(?:[,^%#/]|:\d)/.test(`${name} ${namespace}`);
 }

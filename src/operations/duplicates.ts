@@ -178,11 +178,11 @@ async function explained(scan: Scan, input: DuplicatesInput): Promise<{ duplicat
   const [inLayout, bySets] = [apartIn(collisions, scan.manifests, scan.unrendered), madeApartAmong(scan.manifests)];
   const apartOf = (collision: Collision): string | undefined => inLayout(collision) ?? bySets(collision);
   // --namespace says that its objects, and piped input, go to one cluster. It says nothing about other namespaces.
-  const isMeant = (one: Manifest): boolean =>
-    (one.namespace ?? input.namespace) === input.namespace || one.file === STDIN;
+  const isOpen = (one: Manifest): boolean =>
+    one.namespace === undefined && scopeOf(one.group, one.kind, scan.scopes) !== 'cluster';
+  const isMeant = (one: Manifest): boolean => isOpen(one) || one.namespace === input.namespace || one.file === STDIN;
   const isPiped = input.roots.some(({ paths }) => paths.includes('-'));
-  const isUnplaced = (one: Manifest): boolean =>
-    one.namespace === undefined && one.file !== STDIN && scopeOf(one.group, one.kind, scan.scopes) !== 'cluster';
+  const isUnplaced = (one: Manifest): boolean => isOpen(one) && one.file !== STDIN;
   const whyApart: WhyApart = (collision) =>
     whySeed(collision.manifests, scan.unrendered, STDIN) ??
     (isPiped && input.namespace !== undefined && collision.manifests.every(isUnplaced) ? FOR_PIPED : undefined) ??

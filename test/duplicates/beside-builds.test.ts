@@ -179,3 +179,36 @@ it('a chart that is piped in does not make a collision of objects without a name
   const piped = { namespace: 'web', paths: ['', '-'], stdin: manifest('v1', 'ConfigMap', 'web') };
   expect(await certaintiesOf({ ...owner('a'), ...owner('b') }, piped)).toEqual(['duplicate']);
 });
+
+it('--namespace says nothing about a kind without a namespace', async () => {
+  const role = (extra: string) => manifest('rbac.authorization.k8s.io/v1', 'ClusterRole', 'reader', undefined, extra);
+  const files = { 'argo/a.yaml': application('a', 'a'), 'a/role.yaml': role('real'), 'tests/role.yaml': role('test') };
+  expect(await certaintiesOf(files, { namespace: 'web' })).toEqual(await certaintiesOf(files));
+});
+
+it.each([
+  ['an Application with another source', application('shop', 'shop'), application('shop', 'other')],
+  [
+    'an object with other content',
+    manifest('v1', 'ConfigMap', 'c', 'shop'),
+    manifest('v1', 'ConfigMap', 'c', 'shop', 'b'),
+  ],
+])('a copy that two owners held is no old finding once it is %s', async (_, copy, other) => {
+  const before = {
+    'argo/a.yaml': application('a', 'a'),
+    'argo/b.yaml': application('b', 'b'),
+    'a/x.yaml': copy,
+    'b/x.yaml': copy,
+  };
+  const after = { ...before, 'b/x.yaml': other };
+  expect((await changeOf(before, after)).duplicates.map(({ passes }) => passes)).toEqual([undefined]);
+  expect((await changeOf(after, before)).duplicates.map(({ passes }) => passes)).toEqual(['old']);
+});
+
+it('a name with a string function of Flux is not seen, for that reason', async () => {
+  const { notSeen } = await reportOf({
+    'k.yaml': flux('k', './k'),
+    'k/a.yaml': manifest('v1', 'ConfigMap', '${APP,,}', 'shop'),
+  });
+  expect(notSeen.map(({ reason }) => reason)).toEqual([expect.stringContaining('string functions of Flux')]);
+});
