@@ -133,7 +133,8 @@ describe('a hold', () => {
           return {
             ...outlet,
             kube: async (endpoint, write) => {
-              await bench.clock.sleep(20_000);
+              // longer than the thirty seconds between two looks at a hold, wherever these fall
+              await bench.clock.sleep(40_000);
               return outlet.kube(endpoint, write);
             },
           };
@@ -143,7 +144,7 @@ describe('a hold', () => {
     const result = await bench.run({
       script: async (question) => {
         if (question.kind !== 'hold') return 'yes';
-        await bench.clock.sleep(20_000);
+        await bench.clock.sleep(40_000);
         atBreak = writes;
         await bench.clock.sleep(60_000);
         expect(writes).toBe(atBreak);
