@@ -2,7 +2,15 @@ import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, CASCADING } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
-import { filledWith, generatedByAll, hasNoFunction, type Parameters, placesIn, type Searched } from './generators.ts';
+import {
+  argumentsIn,
+  filledWith,
+  generatedByAll,
+  hasNoFunction,
+  type Parameters,
+  placesIn,
+  type Searched,
+} from './generators.ts';
 import type { Manifest } from './manifest.ts';
 import { MEMBER, withTraits } from './members.ts';
 import { mergedWith } from './merge.ts';
@@ -38,13 +46,15 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
     const open = [...(computed === undefined ? [] : [computed]), ...(hasNoFunction(one.name) ? [] : [one.name])];
     return {
       ...one,
-      name: one.name === PATCHED_NAME ? one.name : withTraits(one.name, parameters),
+      name: one.name === PATCHED_NAME ? one.name : withTraits(withArguments(one.name, parameters), parameters),
       ...(member !== undefined && { member }),
       foundAt: placesIn(parameters),
       ...(open.length > 0 && { computedFrom: namedIn(`${open.join(' ')} ${patch}`, parameters) }),
     };
   });
-  const open = named.find((one) => one.name.includes('{{'));
+  const open = applications
+    .map(({ value, parameters }) => ({ name: nameIn(value), parameters }))
+    .find(({ name }) => name.includes('{{'));
   const because =
     kinds.length > 0
       ? `drctl does not know the list of its generator (${kinds.join(', ')})`
@@ -62,6 +72,12 @@ export function applicationsOf(set: Manifest, searched: Searched): MadeApplicati
   };
 }
 
+/** drctl runs no functions. But other arguments give another name, so the name says which: `{{.path.basename | lower}} (shop)`. */
+function withArguments(name: string, parameters: Parameters): string {
+  const values = argumentsIn(name, parameters);
+  return values.length === 0 ? name : `${name} (${values.join(', ')})`;
+}
+
 /** See `Manifest.member`. */
 function memberOf(one: Manifest, template: JsonObject, parameters: Parameters): string | undefined {
   const { server } = applicationTargetOf(one.deploys ?? {}).destination;
@@ -77,9 +93,15 @@ function namedIn(text: string, parameters: Parameters): string {
   return JSON.stringify(named.toSorted().map((key) => [key, parameters[key]]));
 }
 
-function namesOf(open: Manifest | undefined): string {
+function nameIn(template: JsonObject): string {
+  return textOf(mapOf(template['metadata'])['name']) ?? '{{';
+}
+
+function namesOf(open: { readonly name: string; readonly parameters: Parameters } | undefined): string {
   if (!open) return 'for a list';
-  return open.name === PATCHED_NAME ? 'whose names are in its templatePatch' : `named ${open.name}`;
+  return open.name === PATCHED_NAME
+    ? 'whose names are in its templatePatch'
+    : `named ${withTraits(open.name, open.parameters)}`;
 }
 
 /** Stands for every name that a `templatePatch` computes: two Applications with it are not one. */
@@ -153,7 +175,7 @@ function applicationOf(set: Manifest, template: JsonObject, index: number, isOne
   return {
     ...place,
     kind: 'Application',
-    name: textOf(metadata['name']) ?? '{{',
+    name: nameIn(template),
     // apart from all that stand in the file
     ordinal: -1 - index - set.ordinal * 100_000,
     made,

@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path/posix';
 import { matchesGlob } from '../model/glob.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { MEMBER, membersIn, TRAITS, traitsOf } from './members.ts';
-import { isTrue, mapOf, mapsAt, textOf } from './spelled.ts';
+import { isTrue, mapOf, mapsAt, textOf, textsOf } from './spelled.ts';
 
 /** What one Application of an ApplicationSet is made with. */
 export type Parameters = JsonObject;
@@ -281,6 +281,19 @@ export function filledWith(template: Json, parameters: Parameters): Json {
   if (Array.isArray(template)) return template.map((one) => filledWith(one, parameters));
   if (!isJsonObject(template)) return template;
   return Object.fromEntries(Object.entries(template).map(([key, value]) => [key, filledWith(value, parameters)]));
+}
+
+/** The known values of the parameters that the functions in a text are given. A list stands as its members. */
+export function argumentsIn(text: string, parameters: Parameters): string[] {
+  const calls = text.replaceAll(EXPRESSION, '').match(/\{\{.*?\}\}/g) ?? [];
+  const names = calls.flatMap((call) =>
+    [...call.matchAll(/(?<![\w"])\.([a-zA-Z_][\w.]*)/g)].map(([, name = '']) => name),
+  );
+  const known = names.flatMap(
+    (name) =>
+      valueAt(parameters, name) ?? textsOf(name.split('.').reduce<unknown>((at, key) => mapOf(at)[key], parameters)),
+  );
+  return [...new Set(known)];
 }
 
 /** `values.zone` is a key with a dot, or a key in a map. `path` alone is the path itself. */
