@@ -81,7 +81,9 @@ export async function observeApply(
   const read = await readManifests(world, given.path, situation.baseDir);
   const own = read.filter(({ object }) => !isMadeByOwner(object));
   const due = own.filter(({ object }) => !runsLater(object) && !isFinished(object));
-  const restores = due.filter(({ object }) => given.only === undefined && isVeleroRestore(object));
+  // a word for many kinds, such as CustomResource, does not ask for one
+  const asked = (given.only ?? []).filter((one) => /^Restore\b/.test(one));
+  const restores = due.filter(({ object }) => isVeleroRestore(object) && !isNamed(object, asked));
   const manifests = due.filter((one) => !restores.includes(one));
   const limit = pLimit(8);
   // as with kubectl -n: pv/rebind and the last look read the same manifests in this way

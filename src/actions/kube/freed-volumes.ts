@@ -39,7 +39,7 @@ export async function freedVolumes(
     if (names.length === 0 || isOverridden(guard, situation)) return [];
     const shown = names.slice(0, SHOWN);
     const more = names.length > SHOWN ? ` and ${names.length - SHOWN} more` : '';
-    const text = `${key} is not made yet: its operator may begin an empty database on a volume that may have data, and that no claim has: ${shown.join(', ')}${more}`;
+    const text = `${key} is not made yet: no claim has ${shown.join(', ')}${more}. Data may be there, and the operator may write an empty database over it`;
     const next = [
       `see what they are: kubectl describe pv ${shown.join(' ')}`,
       ...shown.map(

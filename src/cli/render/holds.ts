@@ -73,7 +73,7 @@ function stoppedText({ target, holds, unseen }: StandingHolds, width: number, sh
       width,
     ),
     // A run that is not over may start them at its end. That stands last: on a small screen only the end is seen.
-    ...withHead('A run that has stopped some of this has not ended. To continue it:', commands.filter(isResume), width),
+    ...withHead('A run is not finished. To continue it:', commands.filter(isResume), width),
     ...unseenLines(target, unseen, width),
   ];
   return `${lines.join('\n')}\n`;

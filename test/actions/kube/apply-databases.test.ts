@@ -140,3 +140,13 @@ it('makes no database over a volume that a person has written, unless a claim is
   // it was applied again after the disaster, and the database would find it by a selector or by its class
   expect(await plan(CLUSTER, [free], '2026-10-01T00:00:00Z')).toMatchObject({ effect: 'blocked' });
 });
+
+it.each([
+  ['CustomResource', ['Cluster/shop/orders']],
+  ['Restore', ['Restore/shop/first']],
+])('only its own kind asks for a Restore of Velero: %s', async (word, keys) => {
+  const text = `${CLUSTER}---\napiVersion: velero.io/v1\nkind: Restore\nmetadata: {name: first}\nspec: {backupName: old}\n`;
+  const world = { objects: [namespaceObject()], files: [{ path: '/runbooks/m/all.yaml', text }] };
+  const planned = await planIn(kubeApply, { path: 'm', namespace: 'shop', only: [word] }, world);
+  expect(planned).toMatchObject({ items: keys.map((key) => ({ key })) });
+});
