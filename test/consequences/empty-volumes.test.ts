@@ -115,6 +115,22 @@ test('a set that lets the claims go of members that are scaled away does not mak
   expect(after([scaled, ...claims], scaling(scaled, 2, 1))).toEqual(['PersistentVolumeClaim shop/data-db-1: kept']);
 });
 
+test('a deployer brings a member back that was scaled away, on an empty volume where its claim has gone', () => {
+  const policy = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
+  const scaled = { ...set(2), spec: { ...(set(2)['spec'] as JsonObject), ...policy } };
+  const world = [scaled, ...claimed('data-db-0', 'Retain'), ...claimed('data-db-1', 'Retain')];
+  const kept = 'PersistentVolumeClaim shop/data-db-1: kept';
+  const app = (automated: JsonObject | null, name = 'db') =>
+    make('argoproj.io/v1alpha1 Application argocd/shop', {
+      spec: { syncPolicy: { automated } },
+      status: { resources: [{ group: 'apps', kind: 'StatefulSet', namespace: 'shop', name, version: 'v1' }] },
+    });
+  const down = scaling(scaled, 2, 1);
+  expect(after([...world, app({})], down)).toEqual(['Application argocd/shop: empties', kept]);
+  expect(after([...world, app(null)], down)).toEqual([kept]);
+  expect(after([...world, app({}, 'other')], down)).toEqual([kept]);
+});
+
 test('a set whose claims have another name by now does not find its data', () => {
   const old = claimed('data-db-0', 'Retain');
   expect(after(old, applying(set(1, 'pgdata'), true))).toEqual(EMPTY);

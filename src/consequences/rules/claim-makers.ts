@@ -101,14 +101,22 @@ function getsClaims(apiVersion: string, kind: string, manifest: unknown): boolea
   return isCustom(apiVersion, kind) && JSON.stringify(fieldOf(manifest, 'spec') ?? {}).includes('"volumeClaimTemplate');
 }
 
-/** Who makes a claim anew that has gone because of an event: the set of its member, or the deployer that has it in its source. */
-export function remakersOf(claim: Thing, { is }: ObjectEvent, view: ClusterView): Thing[] {
-  const sets = view.ofKind('apps', 'StatefulSet').map((set) => (is && keyOf(is) === keyOf(set) ? is : set));
+/**
+ * Who makes a claim anew that has gone because of an event: the set of its member, or a deployer that has the claim or that set
+ * in its source. Such a deployer also brings back a member that the event scales away.
+ */
+export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: ClusterView): Thing[] {
+  const setsWithMember = (state: Thing | undefined): Thing[] =>
+    view
+      .ofKind('apps', 'StatefulSet')
+      .map((set) => (state && keyOf(state) === keyOf(set) ? state : set))
+      .filter((set) => hasMemberWith(claim, set));
+  const deployed = [claim, ...setsWithMember(was)];
   const applications = view.ofKind('argoproj.io', 'Application').filter(goesOn);
   return [
-    ...sets.filter((set) => hasMemberWith(claim, set)),
-    ...applications.filter((one) => isInSource(one, claim, view)),
-    ...fluxIn(view).filter((one) => goesOn(one) && deploysWith(one)(claim)),
+    ...setsWithMember(is),
+    ...applications.filter((one) => deployed.some((thing) => isInSource(one, thing, view))),
+    ...fluxIn(view).filter((one) => goesOn(one) && deployed.some(deploysWith(one))),
   ];
 }
 

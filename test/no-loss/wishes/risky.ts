@@ -52,6 +52,15 @@ export const RISKY = {
     ask: patchOf(SET, { spec: { template: { metadata: { annotations: { restarted: 'now' } } } } }),
   },
   'stop what keeps a claim': { where: { ...BY_HAND, isLeaving: true }, ask: scaleOf(SET, () => 0) },
+  // the disks are kept, and the deployer scales the set up again
+  'stop what keeps a claim of a kept disk, against Argo CD': {
+    where: { ...PRUNED, disks: 'Retain', isLeaving: true },
+    ask: scaleOf(SET, () => 0),
+  },
+  'scale a set of kept disks down, against Flux': {
+    where: { ...FLUX_PRUNES, disks: 'Retain', whenScaled: 'Delete', replicas: 2 },
+    ask: scaleOf(SET, (from) => from - 1),
+  },
   'scale the set to nothing': {
     where: { ...BY_HAND, whenScaled: 'Delete', replicas: 2 },
     ask: scaleOf(SET, () => 0),
