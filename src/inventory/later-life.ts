@@ -16,6 +16,8 @@ interface Known {
   readonly isUnclear?: boolean;
   /** Somebody has bound a claim to it since the disaster: that it is in use says nothing of the time before. */
   readonly isByHand?: boolean;
+  /** It was made since the disaster, empty or from a snapshot that may be of an empty one. */
+  readonly mayBeEmpty?: boolean;
 }
 
 /**
@@ -25,13 +27,14 @@ interface Known {
 export function laterCopies(
   one: Candidate,
   { namespace, name }: ExpectedClaim,
-  { snapshots, impactAt, isUnclear = false, isByHand = false }: Known,
+  { snapshots, impactAt, isUnclear = false, isByHand = false, mayBeEmpty = false }: Known,
 ): CloudSnapshot[] {
   // a recovery made it, from the snapshot that was right
-  if (one.cloud && isRestored(one.cloud, impactAt === undefined ? {} : { impactAt })) return [];
+  if (!mayBeEmpty && one.cloud && isRestored(one.cloud, impactAt === undefined ? {} : { impactAt })) return [];
   const isInUse = one.pv?.phase === 'Bound' && !isByHand;
-  if (isInUse && !isUnclear) return [];
-  const known = isUnclear ? 0 : lastUse(one, snapshots, impactAt);
+  const isDoubted = isUnclear || mayBeEmpty;
+  if (isInUse && !isDoubted) return [];
+  const known = isDoubted ? 0 : lastUse(one, snapshots, impactAt);
   return snapshots.filter((snapshot) => {
     const of = claimIn(snapshot);
     const isOther = snapshot.volumeId !== one.cloud?.id && snapshot.id !== one.cloud?.snapshotId && !snapshot.isCopied;
@@ -56,11 +59,11 @@ function lastUse({ pv, cloud }: Candidate, snapshots: readonly CloudSnapshot[], 
   );
 }
 
-/** Of disks that no claim uses: the newest of those snapshots, by the id of the disk. */
+/** Of disks that no claim uses, or that may be empty: the newest of those snapshots, by the id of the disk. `copies` is of `emptyCopies`. */
 export function laterThanDisks(
   { volumes, cloud }: Pick<Survey, 'volumes' | 'cloud'>,
   snapshots: readonly CloudSnapshot[],
-  impactAt: string | undefined,
+  { impactAt, copies }: { readonly impactAt: string | undefined; readonly copies: ReadonlySet<string> },
 ): ReadonlyMap<string, CloudSnapshot> {
   const standing = new Map(volumes.map((pv) => [ec2VolumeIdOf(pv.handle), pv]));
   const unclear = new Set(cloud?.unclear);
@@ -69,7 +72,8 @@ export function laterThanDisks(
     const { namespace, name } = pv?.claim ?? claimIn(disk) ?? {};
     if (namespace === undefined || name === undefined) return [];
     const one = { cloud: disk, attachments: [], ...(pv && { pv }) };
-    const known = { snapshots, impactAt, isUnclear: !pv && unclear.has(disk.id) };
+    const mayBeEmpty = copies.has(disk.id) || (disk.snapshotId === undefined && isMadeAfter(disk.createTime, impactAt));
+    const known = { snapshots, impactAt, mayBeEmpty, isUnclear: !pv && unclear.has(disk.id) };
     const [newest] = laterCopies(one, { namespace, name }, known).toSorted((a, b) =>
       b.startTime.localeCompare(a.startTime),
     );

@@ -20,7 +20,7 @@ interface When {
   readonly now: number;
   /** Ids of disks that are copies of empty ones. */
   readonly copies: ReadonlySet<string>;
-  /** By the id of a disk: a snapshot that was taken of a later one of its claim. */
+  /** By the id of a disk: a snapshot of another disk of its claim, which may have better data. */
   readonly later: ReadonlyMap<string, { readonly id: string }>;
 }
 
@@ -52,14 +52,17 @@ export function verdictsOf(
     if (isUnfinished(disk)) return { state: 'in doubt', because: `its state in EC2 is ${disk.state}` };
     const taken = strayed.find(({ name }) => name === row.pv)?.claim;
     if (taken) return { state: 'in doubt', because: `claim ${taken.namespace}/${taken.name} has it now` };
-    if (isNew(row)) return { state: 'new', because: 'made after the incident start; it may hold newer data' };
+    const later = when.later.get(volume);
+    if (isNew(row)) {
+      const more = later && !older.has(claim) ? `${later.id} has older data` : 'it may hold newer data';
+      return { state: 'new', because: `made after the incident start; ${more}` };
+    }
     const others = (older.get(claim)?.length ?? 1) - 1;
     if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim` };
     if (taggedOwner !== '-' && claim !== '' && taggedOwner !== claim)
       return { state: 'in doubt', because: `made for ${taggedOwner}` };
     if (unclear.has(volume) && disk.clusters.length > 0)
       return { state: 'in doubt', because: `made for cluster ${disk.clusters.join(' and ')}` };
-    const later = when.later.get(volume);
     if (later) return { state: 'in doubt', because: `${later.id} is of a later one` };
     const since = idle.get(row.pv);
     if (since !== undefined) return { state: 'in doubt', because: `in no use since ${since.slice(0, 10)}` };

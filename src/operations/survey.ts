@@ -44,7 +44,7 @@ export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openW
           snapshotsByCsi(namespace, world.kube('cluster'), world.cloud),
         ])
       : [];
-    const later = laterThanDisks(found, snapshots.flat(), impactAt);
+    const later = laterThanDisks(found, snapshots.flat(), { impactAt, copies });
     const when = { copies, later, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
     const verdicts = verdictsOf(rows, found, when);
     const strayed = new Set(found.strayed?.map(({ name }) => name));

@@ -21,7 +21,7 @@ export interface Choice {
   readonly pending?: CloudSnapshot;
   /** The one volume that is left, where those were taken of another one. */
   readonly disk?: CloudVolume;
-  /** That disk was made since the disaster, and from no snapshot. */
+  /** That disk was made since the disaster: from no snapshot, or from one that may be of an empty disk. */
   readonly mayBeEmpty?: boolean;
 }
 
@@ -138,7 +138,14 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
   };
 }
 
-function leftText({ id }: CloudVolume, of: string, rival: CloudSnapshot | undefined, mayBeEmpty = false): string {
+function leftText(
+  { id, snapshotId }: CloudVolume,
+  of: string,
+  rival: CloudSnapshot | undefined,
+  mayBeEmpty = false,
+): string {
+  if (mayBeEmpty && snapshotId !== undefined)
+    return `volume ${id} of ${of} MAY BE EMPTY: it is from ${snapshotId}, which was taken after the incident start. ${rival?.id ?? ''} was taken of an earlier volume`;
   if (mayBeEmpty)
     return `volume ${id} of ${of} was made EMPTY after the incident start, and Velero may have put no data on it. ${rival?.id ?? ''} was taken of an earlier volume`;
   return `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;

@@ -1,5 +1,6 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import { emptyCopies } from '../../inventory/copies.ts';
 import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isRestoredByStep } from '../../inventory/file-restores.ts';
@@ -53,6 +54,8 @@ interface Seen {
   /** Those that name another cluster, and may be of this one all the same. */
   readonly moved: readonly OwnedSnapshot[];
   readonly holders: readonly Holders[];
+  /** Ids of disks that were made from a snapshot of what may be an empty disk. */
+  readonly copies: ReadonlySet<string>;
   /** Of the namespace, and of no claim that anybody knows. */
   readonly orphans: readonly Orphan[];
   /** The manifests of the namespace. */
@@ -111,7 +114,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation) : [];
   const moved = await perhapsMoved(tagged, world, situation);
   const unsure = live ? [] : undecided(expected, seen, situation);
-  return { survey: seen, expected, snapshots: all, moved, holders, orphans, objects: here, unsure };
+  const copies = await emptyCopies(seen.cloud?.volumes ?? [], world.cloud, situation.impactAt);
+  return { survey: seen, expected, snapshots: all, moved, holders, copies, orphans, objects: here, unsure };
 }
 
 /** Nobody has chosen a disk for these claims, and none is known to have been in use until the disaster, or restored since. */
@@ -291,21 +295,23 @@ function lookThrough(
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */
 function doubtOf(
   { claim, candidates, setAside, live }: Match,
-  { survey, snapshots, moved }: Seen,
+  { survey, snapshots, moved, copies }: Seen,
   situation: Situation,
 ): Choice | undefined {
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
-  // a restore of objects alone gives the claim an empty disk
-  const mayBeEmpty = live?.restoredBy !== undefined && !isRestoredByStep(live) && isNewer(disk, situation);
-  const isUnclear = mayBeEmpty || (!disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true);
+  // a restore of objects alone gives the claim an empty disk; so does one of a backup that was made too late
+  const mayBeEmpty =
+    copies.has(disk.cloud.id) ||
+    (live?.restoredBy !== undefined && !isRestoredByStep(live) && isNewer(disk, situation));
+  const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
   const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);
   const strangers = moved
     .map(({ snapshot }) => snapshot)
     .filter((one) => byTagsAlone && claimIn(one)?.name === claim.name);
   const several = [
-    ...rivalsOf(disk, claim, snapshots, situation, { isUnclear, isByHand: isBoundByHand(live, situation) }),
+    ...rivalsOf(disk, claim, snapshots, situation, { isUnclear, mayBeEmpty, isByHand: isBoundByHand(live, situation) }),
     ...newestOfEach(strangers),
   ];
   return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
@@ -317,7 +323,7 @@ function rivalsOf(
   claim: ExpectedClaim,
   snapshots: Seen['snapshots'],
   { impactAt, cluster }: Situation,
-  doubts: { readonly isUnclear?: boolean; readonly isByHand?: boolean } = {},
+  doubts: { readonly isUnclear?: boolean; readonly isByHand?: boolean; readonly mayBeEmpty?: boolean } = {},
 ): CloudSnapshot[] {
   const all = snapshots.map(({ snapshot }) => snapshot);
   const isOfLost = ({ clusters }: Noted): boolean => clusters.some((name) => cluster?.lost?.includes(name));

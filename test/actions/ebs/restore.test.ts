@@ -77,6 +77,20 @@ describe('ebs/restore', () => {
     expect(JSON.stringify(planned).includes('--choose shop/data-kafka-0=snap-new')).toBe(effect === 'blocked');
   });
 
+  it.each([
+    ['snap-late', 'blocked'],
+    ['snap-new', 'satisfied'],
+  ])('a claim that somebody has put on a disk from %s, beside a snapshot of before: %s', async (snapshotId, effect) => {
+    const volume = pvObject({ handle: 'vol-0', phase: 'Bound' });
+    const objects = [nodeObject(), volume, claimObject({ volumeName: volume.metadata.name })];
+    const volumes = [ec2VolumeFor('vol-0', 'data-kafka-0', { createTime: '2026-11-20T11:30:00Z', snapshotId })];
+    const planned = await planWith({ objects, volumes });
+    expect(planned.effect).toBe(effect);
+    expect(/MAY BE EMPTY.*--choose shop\/data-kafka-0=snap-new/.test(JSON.stringify(planned))).toBe(
+      effect === 'blocked',
+    );
+  });
+
   it('waits for a newer snapshot that is not complete, unless a person chooses the older one', async () => {
     const open = snapshot('snap-slow', 'data-kafka-0', '2026-11-20T09:30:00Z', { state: 'pending' });
     for (const snapshots of [[...NIGHTLY, open], [open]])
