@@ -141,7 +141,7 @@ export function place(all: Written, sources: ReadonlyMap<Manifest, unknown> = ne
     unread,
     leftOut,
     ...troubleAmong(attempts, parts),
-    whyTwice: (one) => takenUpTwice(one, foldersOf(one, readings), kustomizations),
+    whyTwice: (one) => takenUpTwice(one, foldersOf(one, readings), kustomizations, parts.objectsOf),
     problems: parts.problems(),
     notSeen: [...notSeen, ...missing.notSeen(), ...parts.notSeen(), ...switchedOff.notSeen, ...unreadNamed, ...unnamed],
   };

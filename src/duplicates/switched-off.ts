@@ -51,7 +51,13 @@ export function switchedOffAmong(
   const named = listings.flatMap(({ folder, deployers }) =>
     deployers.filter(({ file }) => folder !== '.' && file.startsWith(`${folder}/`)),
   );
-  const beside = new Set(named.map(({ file }) => dirname(file)));
+  // a list may name the files of the folder above it, one by one
+  const fetched = [...read.values()]
+    .flat()
+    .flatMap(({ folder, deployers }) =>
+      deployers.filter(({ file, kind }) => kind === 'Kustomization' && dirname(file) === dirname(folder)),
+    );
+  const beside = new Set([...named, ...fetched].map(({ file }) => dirname(file)));
   const live = deployers.filter((one) => reached.has(idOf(one)));
   const isPassedBy = passedByAmong(live, foldersReadBy);
   const isLeft = (path: string, one: Manifest): boolean =>

@@ -18,12 +18,13 @@ interface List {
 
 /**
  * Which lists bring one file to its owner more than once, as a sentence: one of them is to be mended, and neither may be near the file.
- * Undefined where only one does.
+ * Undefined where only one does. `objectsOf` gives what the kustomization of a folder builds.
  */
 export function takenUpTwice(
-  { file, kind, name, namespace }: Manifest,
+  { file, ordinal, kind, name, namespace, earlier = [] }: Manifest,
   built: readonly Built[],
   kustomizations: readonly Kustomization[],
+  objectsOf: (folder: string) => readonly Manifest[],
 ): string | undefined {
   const folders: Folders = new Map(kustomizations.map((one) => [one.folder, one]));
   const lists = new Map<string, List[]>();
@@ -41,14 +42,21 @@ export function takenUpTwice(
     const one = folders.get(folder);
     for (const path of one ? [...one.resources, ...one.components] : []) enter(path, { file: one?.file ?? '', folder });
   }
+  const called = new Set([name, ...earlier.map((one) => one.name)]);
+  const givesOtherName = (folder: string): boolean => {
+    const copies = objectsOf(folder).filter((one) => one.file === file && one.ordinal === ordinal);
+    return copies.length > 0 && !copies.some((one) => called.has(one.name));
+  };
   const passed = new Set<string>();
   for (let at: string | undefined = file; at !== undefined && !passed.has(at);) {
     passed.add(at);
     const all: readonly List[] = lists.get(at) ?? [];
     if (all.length > 1) {
-      // one that puts the object into another namespace has no part in it
-      const same = all.filter(({ folder }) =>
-        ['', kind === 'Namespace' ? name : namespace].includes(folders.get(folder)?.naming.namespace ?? ''),
+      // one that puts the object into another namespace, or gives it another name, has no part in it
+      const same = all.filter(
+        ({ folder }) =>
+          ['', kind === 'Namespace' ? name : namespace].includes(folders.get(folder)?.naming.namespace ?? '') &&
+          !givesOtherName(folder),
       );
       const names = new Set((same.length > 1 ? same : all).map((one) => one.file));
       return names.size === 1

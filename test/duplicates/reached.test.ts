@@ -153,6 +153,19 @@ describe('one file that comes to its owner twice: the lists that bring it are na
       'part is taken up by a/b/kustomization.yaml and by a/d/kustomization.yaml',
     ],
     [
+      'a base of three, of which one gives it another name',
+      {
+        'k/ks.yaml': flux('a', 'a'),
+        'a/kustomization.yaml': 'namespace: shop\nresources: [b, c, d]\n',
+        'a/b/kustomization.yaml': 'namePrefix: one-\nresources: [../../base]\n',
+        'a/c/kustomization.yaml': 'namePrefix: two-\nresources: [../../base]\n',
+        'a/d/kustomization.yaml': 'namePrefix: one-\nresources: [../../base]\n',
+        'base/kustomization.yaml': 'resources: [cm.yaml]\n',
+        'base/cm.yaml': manifest('v1', 'ConfigMap', 'alerts'),
+      },
+      'base is taken up by a/b/kustomization.yaml and by a/d/kustomization.yaml',
+    ],
+    [
       'a list that has it twice, where nobody deploys it',
       { 'a/kustomization.yaml': 'resources: [ns.yaml, ns.yaml]\n', 'a/ns.yaml': namespace },
       'a/ns.yaml stands more than once in a/kustomization.yaml',

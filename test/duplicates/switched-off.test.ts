@@ -136,3 +136,20 @@ describe('an Application that was switched off before a change', () => {
     expect(duplicates).toMatchObject([{ kind: 'ConfigMap', name: 'x' }]);
   });
 });
+
+it.each([
+  ['', 0],
+  [', ../two.yaml', 1],
+])(
+  'a Kustomization of Flux beside those that a list below names is an owner only when it is named: "%s"',
+  async (more, count) => {
+    const found = await findingsOf({
+      'eu/flux-system/sync.yaml': fluxOf('flux-system', 'eu/flux-system'),
+      'eu/flux-system/kustomization.yaml': `resources: [sync.yaml, ../one.yaml${more}]\n`,
+      'eu/one.yaml': fluxOf('one', 'a'),
+      'eu/two.yaml': fluxOf('two', 'a'),
+      'a/cm.yaml': manifest('v1', 'ConfigMap', 'x', 'shop'),
+    });
+    expect(found).toHaveLength(count);
+  },
+);
