@@ -129,6 +129,13 @@ test('a deployer brings a member back that was scaled away, on an empty volume w
   expect(after([...world, app({})], down)).toEqual(['Application argocd/shop: empties', kept]);
   expect(after([...world, app(null)], down)).toEqual([kept]);
   expect(after([...world, app({}, 'other')], down)).toEqual([kept]);
+  const flux = (suspend: boolean) =>
+    make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', {
+      spec: { suspend },
+      status: { inventory: { entries: [{ id: 'shop_db_apps_StatefulSet', v: 'v1' }] } },
+    });
+  expect(after([...world, flux(false)], down)).toEqual(['Kustomization flux-system/apps: empties', kept]);
+  expect(after([...world, flux(true)], down)).toEqual([kept]);
 });
 
 test('a set whose claims have another name by now does not find its data', () => {

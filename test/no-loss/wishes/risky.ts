@@ -57,10 +57,6 @@ export const RISKY = {
     where: { ...PRUNED, disks: 'Retain', isLeaving: true },
     ask: scaleOf(SET, () => 0),
   },
-  'scale a set of kept disks down, against Flux': {
-    where: { ...FLUX_PRUNES, disks: 'Retain', whenScaled: 'Delete', replicas: 2 },
-    ask: scaleOf(SET, (from) => from - 1),
-  },
   'scale the set to nothing': {
     where: { ...BY_HAND, whenScaled: 'Delete', replicas: 2 },
     ask: scaleOf(SET, () => 0),
