@@ -2,7 +2,7 @@ import type { CloudSnapshot } from '../ports/disks.ts';
 import type { Candidate, ExpectedClaim } from './candidate.ts';
 import { isOfOldVolume } from './copies.ts';
 import { isMadeAfter, RECENT, SECOND } from './lately.ts';
-import { isRestored } from './new-volumes.ts';
+import { isNewer, isRestored } from './new-volumes.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
@@ -59,7 +59,7 @@ function lastUse({ pv, cloud }: Candidate, snapshots: readonly CloudSnapshot[], 
   );
 }
 
-/** Of disks that no claim uses, or that may be empty: the newest of those snapshots, by the id of the disk. `copies` is of `emptyCopies`. */
+/** Of disks that no claim uses, or that may be empty: the newest of those snapshots, by the id of the disk. `emptyCopies` gives `copies`. */
 export function laterThanDisks(
   { volumes, cloud }: Pick<Survey, 'volumes' | 'cloud'>,
   snapshots: readonly CloudSnapshot[],
@@ -72,7 +72,7 @@ export function laterThanDisks(
     const { namespace, name } = pv?.claim ?? claimIn(disk) ?? {};
     if (namespace === undefined || name === undefined) return [];
     const one = { cloud: disk, attachments: [], ...(pv && { pv }) };
-    const mayBeEmpty = copies.has(disk.id) || (disk.snapshotId === undefined && isMadeAfter(disk.createTime, impactAt));
+    const mayBeEmpty = copies.has(disk.id) || isNewer(one, impactAt === undefined ? {} : { impactAt });
     const known = { snapshots, impactAt, mayBeEmpty, isUnclear: !pv && unclear.has(disk.id) };
     const [newest] = laterCopies(one, { namespace, name }, known).toSorted((a, b) =>
       b.startTime.localeCompare(a.startTime),

@@ -54,8 +54,8 @@ export function verdictsOf(
     if (taken) return { state: 'in doubt', because: `claim ${taken.namespace}/${taken.name} has it now` };
     const later = when.later.get(volume);
     if (isNew(row)) {
-      const more = later && !older.has(claim) ? `${later.id} has older data` : 'it may hold newer data';
-      return { state: 'new', because: `made after the incident start; ${more}` };
+      const more = later && !older.has(claim) ? `. ${later.id} is of an earlier disk` : '';
+      return { state: 'new', because: `made after the incident start; it may hold newer data${more}` };
     }
     const others = (older.get(claim)?.length ?? 1) - 1;
     if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim` };

@@ -129,6 +129,18 @@ test('a deployer brings a member back that was scaled away, on an empty volume w
   expect(after([...world, app({})], down)).toEqual(['Application argocd/shop: empties', kept]);
   expect(after([...world, app(null)], down)).toEqual([kept]);
   expect(after([...world, app({}, 'other')], down)).toEqual([kept]);
+  // other ways to take a member away
+  const smaller = { ...scaled, spec: { ...scaled.spec, replicas: 1 } };
+  expect(after([...world, app({})], applying(smaller, false))).toContain('Application argocd/shop: empties');
+  const later = patching(scaled, { spec: { ordinals: { start: 1 } } });
+  expect(after([...world, app({})], later)).toContain('Application argocd/shop: empties');
+  // a set that keeps the member makes the claim itself
+  const owner = make('v1 ConfigMap shop/owner');
+  const owned = claimed('data-db-0', 'Retain', { owners: [owner] });
+  expect(after([owner, set(1), ...owned, app({})], deleting(owner))).toEqual([
+    'PersistentVolumeClaim shop/data-db-0: kept',
+    ...EMPTY,
+  ]);
   const flux = (suspend: boolean) =>
     make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/apps', {
       spec: { suspend },

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { inventoryOf } from '../../src/inventory/inventory.ts';
+import { laterThanDisks } from '../../src/inventory/later-life.ts';
 import { survey } from '../../src/inventory/survey.ts';
 import { verdictsOf } from '../../src/inventory/verdict.ts';
 import { ec2Volume, pvObject, type PvOptions } from './objects.ts';
@@ -37,4 +38,18 @@ it.each<[string, readonly PvOptions[], Still, string[], { impactAt?: string }?]>
   ['one that was made for another claim', [{ claim: 'shop/other' }], { volumes: [ec2Volume()] }, ['vol-0: in doubt']],
 ])('says what each disk is: %s', async (_, pvs, still, says, when) => {
   expect((await told(pvs, still, when)).toSorted()).toEqual(says);
+});
+
+it('names the snapshot of an earlier disk beside a new one, and still warns of newer data', async () => {
+  const world = stillWorld({ objects: [pvObject({ ...twin, phase: 'Bound' })], volumes: [young] });
+  const found = await survey(world, { endpoint: 'cluster' });
+  const { namespace = '', name = '' } = found.volumes[0]?.claim ?? {};
+  const tags = { 'kubernetes.io/created-for/pvc/namespace': namespace, 'kubernetes.io/created-for/pvc/name': name };
+  const old = { id: 'snap-old', volumeId: 'vol-gone', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags };
+  const snapshots = await stillWorld({ snapshots: [old] }).cloud.snapshots({ madeFor: 'any' });
+  const when = { impactAt, copies: new Set<string>() };
+  const later = laterThanDisks(found, snapshots, when);
+  expect(verdictsOf(inventoryOf(found), found, { ...when, now, later })).toEqual([
+    { state: 'new', because: 'made after the incident start; it may hold newer data. snap-old is of an earlier disk' },
+  ]);
 });

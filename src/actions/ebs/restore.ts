@@ -301,7 +301,7 @@ function doubtOf(
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
-  // a restore of objects alone gives the claim an empty disk; so does one of a backup that was made too late
+  // A restore of objects alone gives the claim an empty disk. A backup from after the disaster may do so too.
   const mayBeEmpty =
     copies.has(disk.cloud.id) ||
     (live?.restoredBy !== undefined && !isRestoredByStep(live) && isNewer(disk, situation));

@@ -102,8 +102,8 @@ function getsClaims(apiVersion: string, kind: string, manifest: unknown): boolea
 }
 
 /**
- * Who makes a claim anew that has gone because of an event: the set of its member, or a deployer that has the claim or that set
- * in its source. Such a deployer also brings back a member that the event scales away.
+ * Who makes a claim anew that has gone because of an event: the set of its member, or a deployer that has the claim in its source.
+ * If the event takes the member away, the deployer of the set brings it back.
  */
 export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: ClusterView): Thing[] {
   const setsWithMember = (state: Thing | undefined): Thing[] =>
@@ -111,10 +111,11 @@ export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: Cluster
       .ofKind('apps', 'StatefulSet')
       .map((set) => (state && keyOf(state) === keyOf(set) ? state : set))
       .filter((set) => hasMemberWith(claim, set));
-  const deployed = [claim, ...setsWithMember(was)];
+  const sets = setsWithMember(is);
+  const deployed = sets.length > 0 ? [claim] : [claim, ...setsWithMember(was)];
   const applications = view.ofKind('argoproj.io', 'Application').filter(goesOn);
   return [
-    ...setsWithMember(is),
+    ...sets,
     ...applications.filter((one) => deployed.some((thing) => isInSource(one, thing, view))),
     ...fluxIn(view).filter((one) => goesOn(one) && deployed.some(deploysWith(one))),
   ];
