@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
 import { alikeAmong, folderOf, TWINS } from './alike.ts';
 import { isJsonObject } from '../model/json.ts';
-import { applicationTargetOf, isOwnCluster, sameTarget, type ApplicationTarget } from './application.ts';
+import { applicationTargetOf, isFilledAlike, isOwnCluster, sameTarget, type ApplicationTarget } from './application.ts';
 import { firstOwnerOf, ownersAmong, stepsAbove } from './chain.ts';
 import { meetingInCharts, unownedText } from './installed-charts.ts';
 import { labelOf } from './deployments.ts';
@@ -377,7 +377,7 @@ function deployTheSame([first, ...others]: readonly Manifest[]): boolean {
     target !== undefined &&
     others.every((one) => {
       const other = first && labelOf(one) === labelOf(first) && targetOf(one);
-      return other && sameTarget(target, other);
+      return other && sameTarget(target, other) && isFilledAlike(target, first?.deploys, one.deploys);
     })
   );
 }

@@ -1,4 +1,5 @@
 import { normalize } from 'node:path/posix';
+import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { isFalse, isTrue, mapOf, textOf } from './spelled.ts';
 
@@ -78,6 +79,13 @@ function sourceText({ repoURL, path, targetRevision }: ApplicationSource): strin
 /** The same place from the same source: a copy of its definition, however else it differs. */
 export function sameTarget(one: ApplicationTarget, other: ApplicationTarget): boolean {
   return sameDestination(one, other) && samePaths(one, other);
+}
+
+/** Two ApplicationSets have this target in their templates. A placeholder in it, such as `{{path}}`, is the same only if their generators are. */
+export function isFilledAlike(target: ApplicationTarget, one: unknown, other: unknown): boolean {
+  const [ours, theirs] = [one, other].map((set) => mapOf(mapOf(set)['spec'])['generators']);
+  const texts = [target.destination.namespace, ...target.sources.flatMap(({ repoURL, path }) => [repoURL, path])];
+  return !texts.some((text) => text.includes('{{')) || isDeepStrictEqual(ours, theirs);
 }
 
 export function sameDestination(one: ApplicationTarget, other: ApplicationTarget): boolean {
