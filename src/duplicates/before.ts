@@ -5,7 +5,7 @@ import { listed } from './listed.ts';
 const NATURES: readonly Duplicate['nature'][] = ['copy', 'conflict', 'redefinition'];
 
 /**
- * Whether a finding was there before a change: the same object, in no more places and clusters, deployed no more often, no less sure and no less alike; or the same files, whose
+ * Whether a finding was there before a change: the same object, in no more places and clusters, deployed no more often, no less sure, no less alike, and breaking no build that worked; or the same files, whose
  * objects have another name by now. A finding may stand for several objects: each of them was there.
  */
 export function wasThere(before: readonly Duplicate[], now: readonly Duplicate[]): (one: Duplicate) => boolean {
@@ -19,6 +19,7 @@ export function wasThere(before: readonly Duplicate[], now: readonly Duplicate[]
     old.clusters.length >= one.clusters.length &&
     one.clusters.every((cluster) => old.clusters.some((was) => isOneCluster(was, cluster))) &&
     deployedOf(old) >= deployedOf(one) &&
+    (old.isRefused || !one.isRefused) &&
     NATURES.indexOf(old.nature) >= NATURES.indexOf(one.nature) &&
     (old.certainty === 'duplicate' || one.certainty === 'possible');
   return (one) =>

@@ -62,6 +62,8 @@ export interface Duplicate {
   readonly consequence: string;
   /** Whether more than the object goes when one of its owners deletes it. */
   readonly takesAlong: boolean;
+  /** Whether kustomize refuses to build what holds these. */
+  readonly isRefused: boolean;
   /** The owners that cannot sync because of it, and that prune. */
   readonly stops: readonly string[];
   /** With `--changed-since`: where an owner is defined that the change adds or changes. */
@@ -105,6 +107,7 @@ export function explain(collision: Collision, read: readonly unknown[], judging:
   const isInDoubt = apart !== undefined || hints.length > 0;
   const consequence = consequenceOf(collision, nature, targets, loss.text);
   return {
+    isRefused: isRefused(collision),
     stops: isRefused(collision) ? collision.owners.flatMap(({ prunes, label }) => (prunes ? label : [])) : [],
     place: collision.place,
     group: collision.group,

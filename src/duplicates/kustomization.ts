@@ -7,6 +7,7 @@ import { marksOf } from './identity.ts';
 import type { Manifest, Patch } from './manifest.ts';
 import type { Naming } from './naming.ts';
 import { parseText } from './parse.ts';
+import { isTemplate } from './read.ts';
 import { markingOf, settingsOf } from './settings.ts';
 import { isTrue, mapOf, mapsAt, textOf } from './spelled.ts';
 import { sourcesOfVars, type Steering, type ValueSource } from './steering.ts';
@@ -58,6 +59,8 @@ export interface Kustomization {
   readonly makes: number;
   /** Files and folders that it names and that are not there: kustomize refuses to build it. Set after a look at the folders. */
   readonly missing: readonly string[];
+  /** Why kustomize refuses the file itself. `empty`: it has no field but `apiVersion` and `kind` (kustomize 5, `CheckEmpty`). */
+  readonly flaw?: 'unreadable' | 'empty';
   /** What it takes from elsewhere, or makes by other tools. */
   readonly notSeen: readonly string[];
   /** The same that makes objects, each by a name that stays when its version changes. */
@@ -82,8 +85,8 @@ export function isKustomizationFile(file: string): boolean {
  * the cluster and often has that file name. Never throws.
  */
 export function kustomizationOf(file: string, text: string): Kustomization | undefined {
-  const value = withFieldNames(parseText(text).documents[0]?.value);
-  if (!isJsonObject(value)) return undefined;
+  const { value, flaw } = fieldsIn(text) ?? {};
+  if (!value) return undefined;
   const apiVersion = textOf(value['apiVersion']);
   if (apiVersion !== undefined && !apiVersion.startsWith('kustomize.config.k8s.io/')) return undefined;
   const folder = dirname(normalize(file));
@@ -126,6 +129,7 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
     parts: new Set([...patchSources.flatMap(({ path }) => path ?? []), ...partsOf(value).map(inFolder)]),
     generated,
     missing: [],
+    ...(flaw && { flaw }),
     makes: GENERATORS.reduce((sum, field) => sum + listOf(value[field]).length, 0),
     fetches: [
       ...[...remote, ...remoteComponents].map(withoutVersion),
@@ -139,6 +143,20 @@ export function kustomizationOf(file: string, text: string): Kustomization | und
       ),
     ],
   };
+}
+
+/** A file that says nothing, or cannot be read, still makes its folder a kustomization: nobody reads the other files instead. */
+function fieldsIn(text: string): (Pick<Kustomization, 'flaw'> & { readonly value: JsonObject }) | undefined {
+  const { documents, unreadable } = parseText(text);
+  const [problem] = unreadable;
+  if (problem && documents.length === 0)
+    return isTemplate(text, problem.line) ? undefined : { value: {}, flaw: 'unreadable' };
+  const value = withFieldNames(documents[0]?.value) ?? {};
+  if (!isJsonObject(value)) return undefined;
+  const isEmpty = Object.entries(value).every(
+    ([field, one]) => one === null || one === '' || field === 'apiVersion' || field === 'kind',
+  );
+  return { value, ...(isEmpty && { flaw: 'empty' }) };
 }
 
 function withoutVersion(url: string): string {

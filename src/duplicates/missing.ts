@@ -29,11 +29,21 @@ export function missingAmong(kustomizations: readonly Kustomization[]): Missing 
       // a Set gives what is added while it is read
       for (const path of open) {
         const one = byFolder.get(path);
-        if (one && one.missing.length > 0) return true;
+        if (one && (one.missing.length > 0 || isFlawed(one, deployment, folder))) return true;
         for (const next of one ? [...one.resources, ...one.components] : []) open.add(next);
       }
       return lost.length > 0;
     },
     notSeen: () => [...notSeen.values()],
   };
+}
+
+/**
+ * An owner writes into the kustomization of its own folder before it builds. So an empty one builds nothing there, and all is pruned: with Flux
+ * always (fluxcd/pkg kustomize, `GenerateManifest`), with Argo CD where the Application has settings for kustomize.
+ */
+function isFlawed({ flaw, folder }: Kustomization, { owner, fields, naming }: Deployment, top: string): boolean {
+  if (flaw !== 'empty' || folder !== top) return flaw !== undefined;
+  const isSet = (one: unknown): boolean => (typeof one === 'object' ? Object.keys(one ?? {}).length > 0 : Boolean(one));
+  return owner.tool !== 'flux' && !Object.values({ ...fields, ...naming }).some(isSet);
 }

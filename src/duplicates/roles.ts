@@ -29,6 +29,7 @@ export function rolesOf(
   const parts = new Set(kustomizations.flatMap((one) => [...one.parts]));
   const resources = new Set(kustomizations.flatMap((one) => one.resources));
   const folders = new Set(kustomizations.map((one) => one.folder));
+  const unreadable = new Set(kustomizations.flatMap(({ file, flaw }) => (flaw === 'unreadable' ? file : [])));
   const patchFolders = new Set([...parts].map((file) => dirname(file)));
   // a patch that no kustomization uses any more still lies among the others
   const isAmongPatches = (folder: string): boolean =>
@@ -47,6 +48,8 @@ export function rolesOf(
         isObject:
           !text.includes('{{') && below(file, chart).startsWith('templates/') && !basename(file).startsWith('_'),
       };
+    // it is read like a manifest, which names the line
+    if (unreadable.has(file)) return undefined;
     if (isAmongPatches(dirname(file)) && !isWholeDeployer(text)) return 'part';
     // what a kustomization does not name, it leaves out; but an Application is often applied by hand, to begin with
     return folders.has(dirname(file)) && !DEPLOYER.test(text) ? 'part' : undefined;

@@ -82,6 +82,7 @@ export async function readKustomizations(listing: ManifestListing, from: Manifes
         line: 1,
         reason: `it names ${basename(path)}, which is not there${/\.(?:ya?ml|json)$/.test(path) ? '' : ', or has no kustomization'}: ${path}`,
       });
+  for (const { file, flaw } of kustomizations) if (flaw === 'empty') notSeen.push({ file, line: 1, reason: EMPTY });
   return {
     kustomizations,
     charts: new Set(files.filter((file) => isChartFile(file.shown)).map((file) => dirname(normalize(file.shown)))),
@@ -89,6 +90,8 @@ export async function readKustomizations(listing: ManifestListing, from: Manifes
     notSeen,
   };
 }
+
+const EMPTY = 'it is empty. kustomize refuses to build it, but Flux prunes all if its path is this folder';
 
 const KUSTOMIZATION_FILES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 

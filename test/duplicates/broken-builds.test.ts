@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import {
   application,
+  changeOf,
   changesOf,
   commitIn,
   type Files,
@@ -93,4 +94,48 @@ it.each(['docs', 'wiki'])('an app of apps in its own folder prunes %s, however t
       expect.objectContaining({ manifest: expect.objectContaining({ name }) as object }),
     ]) as object,
   });
+});
+
+const HEAD = 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n';
+const UNREADABLE = 'resources:\n  - db\n- ../up\n';
+const nested = {
+  'k/kustomization.yaml': list('db', '../up'),
+  'k/db/kustomization.yaml': list('pvc.yaml'),
+  'k/db/pvc.yaml': claim,
+  'up/kustomization.yaml': list('pvc.yaml'),
+  'up/pvc.yaml': manifest('v1', 'PersistentVolumeClaim', 'up', 'shop'),
+};
+
+it.each([
+  ['Flux', 'k', UNREADABLE, []],
+  ['Flux', 'k/db', UNREADABLE, []],
+  ['Flux', 'k/db', '', []],
+  ['Flux', 'k/db', `${HEAD}resources:\n# - pvc.yaml\n`, []],
+  ['Flux', 'k/db', 'resources: []', ['data']],
+  ['Flux', 'k', '', ['data', 'up']],
+  ['Flux', 'k', '# resources: [db]\n', ['data', 'up']],
+  ['Flux', 'k', HEAD, ['data', 'up']],
+  ['Argo CD', 'k', UNREADABLE, []],
+  ['Argo CD', 'k', '', []],
+  ['Argo CD', 'k', 'resources: []', ['data', 'up']],
+])('%s, where the kustomization of %s becomes %j, deletes %j', async (tool, folder, text, deleted) => {
+  const before = { ...nested, 'top/k.yaml': tool === 'Flux' ? flux('k', './k') : application('k', 'k') };
+  const { changes, duplicates, unreadable } = await changeOf(before, {
+    ...before,
+    [`${folder}/kustomization.yaml`]: text,
+  });
+  expect(changes?.pruned.map((one) => one.manifest.name).toSorted()).toEqual(deleted);
+  expect(changes?.stuck).toHaveLength(deleted.length === 0 ? 1 : 0);
+  expect(duplicates).toEqual([]);
+  expect(unreadable.map(({ file }) => file)).toEqual(text === UNREADABLE ? [`${folder}/kustomization.yaml`] : []);
+});
+
+it('a duplicate that was there is new once it breaks a build', async () => {
+  const shared = { 'shared/cm.yaml': other, 'shared/kustomization.yaml': list('cm.yaml') };
+  const users = { 'k/a/kustomization.yaml': list('../../shared'), 'k/b/kustomization.yaml': list('../../shared') };
+  const { duplicates } = await changeOf(
+    { ...shared, ...users, 'top/k.yaml': `${flux('a', './k/a')}\n---\n${flux('b', './k/b')}` },
+    { ...shared, ...users, 'top/k.yaml': flux('a', './k') },
+  );
+  expect(duplicates.map(({ name, passes }) => [name, passes])).toEqual([['a', undefined]]);
 });
