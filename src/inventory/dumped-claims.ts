@@ -65,6 +65,7 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
 
 /**
  * The PersistentVolumes in the manifests that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
+ * Also those that are tied to no claim: a claim may find them by their labels.
  * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
  */
 export async function dumpedVolumesOf(
@@ -81,9 +82,13 @@ export async function dumpedVolumesOf(
   const named = new Set(
     dumpedClaimsIn(objects, namespace).flatMap((one) => (one.namespace === namespace ? one.volume : [])),
   );
+  const paired = new Set(volumesByClaim(objects, namespace).values());
   const chosen = new Set(Object.values(choicesIn(namespace, choices)));
   return objects
     .filter(({ kind }) => kind === 'PersistentVolume')
     .map(pvFactsOf)
-    .filter(({ name, claim }) => claim?.namespace === namespace || named.has(name) || chosen.has(name));
+    .filter(
+      ({ name, claim }) =>
+        (claim ? claim.namespace === namespace : !paired.has(name)) || named.has(name) || chosen.has(name),
+    );
 }

@@ -15,6 +15,7 @@ import { problemsOf } from './problems.ts';
 import { diskKeysOf } from './same-disk.ts';
 import type { AttachmentFacts, Survey } from './survey.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
+import type { PodFacts } from './workloads.ts';
 
 export interface Match {
   readonly claim: ExpectedClaim;
@@ -32,6 +33,8 @@ export interface Match {
   readonly free: readonly PvFacts[];
   /** Where it has none: old volumes of claims that nothing asks for. The claim may have had such a name before. */
   readonly unasked: readonly PvFacts[];
+  /** The pods that use that claim, where a step has looked at them. */
+  readonly users?: readonly PodFacts[];
   /** Every reason not to use `own`; empty means usable. */
   readonly problems: readonly Problem[];
 }

@@ -5,6 +5,7 @@ import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
+import type { VolumeBefore } from '../ports/prover.ts';
 import { backupEndOf, diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
 
@@ -54,9 +55,10 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       const earlier = had.map(diskOf);
       // somebody had put it on a wrong disk since, and it is back on the one that was made for it
       const isOwn = disk?.madeFor.namespace === namespace && disk.madeFor.name === name;
-      if (isOwn && had.length > 0 && had.every(({ isBoundSince }) => isBoundSince) && !at.foreign.has(disk.id))
-        return [];
-      if (!pv || earlier.includes(diskOf(pv))) return [];
+      const isBack = isOwn && had.length > 0 && had.every(({ isBoundSince }) => isBoundSince);
+      if (!pv) return [];
+      if ((isBack && !at.foreign.has(disk.id)) || earlier.includes(diskOf(pv)))
+        return had.filter((one) => one.isBoundSince && diskOf(one) !== diskOf(pv)).map(leftNote);
       if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return [];
       const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
@@ -66,6 +68,11 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       return `; claim ${name} ${disk ? 'does' : 'may'} not have ${own}: a person has chosen ${diskOf(pv)}${tagged}`;
     });
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
+}
+
+/** The claim was on a wrong disk for a while, and its pod may have written there. */
+function leftNote(one: VolumeBefore): string {
+  return `; claim ${one.claim} was on ${diskOf(one)} when this run began: what it wrote there is not copied back`;
 }
 
 /** The claim may have been moved to this copy. Or it is left of a test of a backup, and has what that test wrote. */

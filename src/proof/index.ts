@@ -21,7 +21,7 @@ import { endangeredFindings } from './endangered.ts';
 import { diskOf, type Scratch } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
-import { missingFindings } from './missing.ts';
+import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { restartedFindings } from './restarted-deployers.ts';
@@ -152,7 +152,7 @@ async function claimsIn(
   const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
   const cloud = await disksOf([...new Set(ids)], world);
   const place = { namespace, claims, volumes: owned, now: targetTime(world) };
-  const from = since ?? began;
+  const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
   const missing =
     from === undefined
       ? []
@@ -177,7 +177,7 @@ async function claimsIn(
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
     zones: new Set(nodes.flatMap(({ zone }) => zone ?? [])),
     hasOldLabels: nodes.some(({ isOld }) => isOld),
-    mounted: new Set(pods.flatMap((pod) => pod.claims)),
+    mounted,
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
@@ -208,7 +208,13 @@ async function claimsIn(
   });
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
-  return [...vanishedFindings(own, place, givenUp), ...missing, ...copied, ...stand];
+  return [
+    vanishedFindings(own, place, givenUp),
+    unmadeFindings(place, givenUp, mounted),
+    missing,
+    copied,
+    stand,
+  ].flat();
 }
 
 function disksUnder(volumes: readonly PvFacts[], disks: readonly CloudVolume[] = []): CloudVolume[] {

@@ -173,3 +173,18 @@ async function onlyCopied(
     look: `aws ec2 describe-snapshots --snapshot-ids ${id}`,
   }));
 }
+
+/** Claims that a person has given up, and that a pod waits for. A StatefulSet makes those of its templates itself. */
+export function unmadeFindings(
+  { namespace, claims }: Pick<Place, 'namespace' | 'claims'>,
+  givenUp: readonly string[],
+  mounted: ReadonlySet<string>,
+): Finding[] {
+  const there = new Set(claims.map(({ name }) => name));
+  return [...mounted]
+    .filter((name) => !there.has(name) && givenUp.includes(`${namespace}/${name}`))
+    .map((name) => ({
+      state: 'bad',
+      text: `Claim ${namespace}/${name} is given up, and a pod waits for it. drctl creates no empty claim: apply its manifest yourself, without volumeName`,
+    }));
+}

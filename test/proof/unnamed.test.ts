@@ -5,7 +5,7 @@ import { workloadIn } from '../../src/proof/ground.ts';
 import { prove } from '../../src/proof/index.ts';
 import { meantBy, workloadFindings, workloadOf } from '../../src/proof/workloads.ts';
 import { lostIn } from '../../src/report/lost.ts';
-import { claimObject, pvObject } from '../inventory/objects.ts';
+import { claimObject, podObject, pvObject } from '../inventory/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
 import { AFTER, BEFORE, claim, disk, look, SINCE, tagsOf, volume, WELL, workload, wrongIn, OWN_TAGS } from './shop.ts';
 
@@ -50,6 +50,33 @@ describe('the last look at what no step has named', () => {
       expect.stringContaining('its volume when this run began was vol-1'),
     ]);
     expect(wrongIn(await lookWith({ before: before('vol-1'), chosen: ['shop/data-db-0'] }))).toEqual([]);
+  });
+
+  it.each([[[]], [[{ name: 'pv-0', handle: 'vol-0', namespace: 'shop', claim: 'data-db-0' }]]])(
+    'counts as lost what a claim wrote to a wrong disk, from which a person took it back',
+    async (known) => {
+      const wrong = {
+        name: 'pv-1',
+        handle: 'vol-1',
+        namespace: 'shop',
+        claim: 'data-db-0',
+        isBoundSince: true as const,
+      };
+      const still = { ...WELL, volumes: [disk('vol-0', { tags: OWN_TAGS })] };
+      const found = await lookWith({ before: [...known, wrong], chosen: ['shop/data-db-0'] }, still);
+      expect(wrongIn(found)).toEqual([]);
+      expect(found.flatMap(({ exchanged }) => exchanged ?? [])).toEqual([
+        'claim data-db-0 was on vol-1 when this run began: what it wrote there is not copied back',
+      ]);
+    },
+  );
+
+  it('says what to do where a pod waits for a claim that was given up', async () => {
+    const still = { ...WELL, objects: [...(WELL.objects ?? []), podObject({ claim: 'cache', phase: 'Pending' })] };
+    expect(wrongIn(await lookWith({ givenUp: ['shop/cache', 'shop/unused'] }, still))).toEqual([
+      expect.stringMatching(/^bad: Claim shop\/cache is given up.*apply its manifest/),
+      expect.stringContaining('kafka-0'),
+    ]);
   });
 
   it('doubts the own disk of a standby that takes the place of a lost cluster', async () => {

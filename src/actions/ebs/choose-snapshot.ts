@@ -125,7 +125,7 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
     because: `${why}${unclear.length > 1 ? ` (and ${unclear.length - 1} more claims)` : ''}`,
     next: [
       ...strange.slice(0, 1).map((name) => `if it does, name that one: --lost-cluster ${name}`),
-      ...several.map((one) => `if that of ${one.startTime} is right: --choose ${of}=${one.id}`),
+      ...several.map((one) => `if the snapshot of ${one.startTime} is right: --choose ${of}=${one.id}`),
       ...(disk ? [`if the volume is right, made at ${disk.createTime}: --choose ${of}=${disk.id}`] : []),
     ],
     lasting: true,

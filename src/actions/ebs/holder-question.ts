@@ -68,7 +68,7 @@ function atOnce(doubted: readonly Holders[]): string[] {
   const choices = doubted.flatMap(({ claim, all }) =>
     all.map((one) => `--choose ${claim.namespace}/${claim.name}=${idOf(one)}`),
   );
-  return [`if that of each claim is right: ${choices.join(' ')}`];
+  return [`if the disk that was found for each claim is right: ${choices.join(' ')}`];
 }
 
 function whyOf({ all, gone }: Holders, of: string): string {

@@ -81,10 +81,12 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
 }
 
 /** What was left out of the manifests, and which operator nobody has tried. */
-function mindOf({ finished, restores, wanted, unmet }: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
+function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
+  const { finished, restores, wanted, unmet } = seen;
   const kept = wanted.flatMap(({ key, keepsClaims }) => (keepsClaims ? [key] : []));
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
+    ...(open.length > 0 ? terminatingTexts(seen) : []),
     held.length > 0
       ? `Not applied, because drctl had switched ${held.length === 1 ? 'it' : 'them'} off: ${held.join(', ')}. After the recovery, drctl status says how to switch ${held.length === 1 ? 'it' : 'them'} on`
       : undefined,
@@ -103,6 +105,16 @@ function mindOf({ finished, restores, wanted, unmet }: ApplySeen, open: readonly
       : undefined,
   ].filter((text) => text !== undefined);
   return texts.length === 0 ? {} : { mind: texts.join('. ') };
+}
+
+/** A finalizer whose operator has gone too keeps a namespace for ever (fact 14). */
+function terminatingTexts({ namespaces }: ApplySeen): string[] {
+  return Object.entries(namespaces)
+    .filter(([, { terminating }]) => terminating)
+    .map(
+      ([name, { heldBy }]) =>
+        `Namespace ${name} is still being deleted, and the run waits until it is gone${heldBy && ` (${heldBy})`}. If it stays, start the operator of the finalizer that holds it. If that is gone for good, keep all volumes first, then take the finalizer off its object`,
+    );
 }
 
 function hooksText({ hooks, finished }: ApplySeen): string {

@@ -131,6 +131,13 @@ export function heldBy(claim: string, { sets, pods }: Pick<Workloads, 'sets' | '
   return users.length === 0 ? undefined : `waits for Pod ${users.join(', ')} to end`;
 }
 
+/** In one pass over the pods: there may be ten thousand of each. */
+export function withUsers(matches: readonly Match[], { pods }: Workloads): Match[] {
+  const uses = pods.filter(({ ended }) => !ended).flatMap((pod) => pod.claims.map((claim) => ({ claim, pod })));
+  const byClaim = Map.groupBy(uses, ({ claim }) => claim);
+  return matches.map((one) => ({ ...one, users: (byClaim.get(one.claim.name) ?? []).map(({ pod }) => pod) }));
+}
+
 function usersOf(claim: string, pods: readonly PodFacts[]): PodFacts[] {
   return pods.filter((pod) => !pod.ended && pod.claims.includes(claim));
 }

@@ -26,6 +26,7 @@ import {
   stoppedSets,
   swapOf,
   usageProblems,
+  withUsers,
   workloadsOf,
   type Members,
   type Workloads,
@@ -213,7 +214,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const late = tooLate(given.namespace, all, adopted, leaves ? [] : seen.running);
   if (late) return late;
   const contested = all.filter((match) => guardsOf(match).some((guard) => !isOverridden(guard, situation)));
-  if (contested.length > 0) return blocked(contested, seen.survey.volumes, situation);
+  if (contested.length > 0) return blocked(withUsers(contested, workloads), seen.survey.volumes, situation);
   const unclear = askPrimary(given.namespace, all, adopted);
   if (unclear) return unclear;
   // a person has given up those that have no volume

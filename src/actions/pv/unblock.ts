@@ -4,6 +4,7 @@ import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { stopLine } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -30,19 +31,13 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
   'new-claim': (match) => {
     const { live, own, claim } = match;
     const where = `kubectl -n ${claim.namespace}`;
-    // the claims of a StatefulSet end with the number of their member
-    const stop = `${where} scale ${/-\d+$/.test(claim.name) ? 'statefulset' : 'deployment'} NAME --replicas=0`;
     if (live && isWaiting(live))
-      return [
-        `stop what wants the claim, or it is made anew on an empty volume: ${stop}`,
-        `then delete the claim, on which nothing is: ${where} delete pvc ${claim.name}`,
-      ];
+      return [...stopLines(match), `then delete the claim, on which nothing is: ${where} delete pvc ${claim.name}`];
     if (live?.volumeName === undefined || live.volumeName === own?.pv.name) return chooseLines(match);
     // a claim that was not made too early is not taken off its volume, whatever was chosen: a person does that
     if (claim.chosen !== undefined)
       return [
-        `see what uses the claim, under "Used By": ${where} describe pvc ${claim.name}`,
-        `stop that: ${stop}`,
+        ...stopLines(match),
         `once its volume has policy Retain (kubectl get pv ${live.volumeName}), delete the claim, which then deletes no disk: ${where} delete pvc ${claim.name}`,
         'then run this again, with the same --choose',
       ];
@@ -131,6 +126,18 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
     `if it is the guard of drctl: kubectl label pvc -n ${claim.namespace} ${claim.name} ${UNGUARD}`,
   ],
 };
+
+/** While its pod runs, a deleted claim stays, or is made anew on an empty volume. */
+function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] {
+  if (users.length > 0)
+    return users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod.name, pod.owner)}`);
+  // the claims of a StatefulSet end with the number of their member
+  const kind = /-\d+$/.test(name) ? 'statefulset' : 'deployment';
+  return [
+    `see what uses the claim, under "Used By": kubectl -n ${namespace} describe pvc ${name}`,
+    `if something does, stop it, with its name for NAME: kubectl -n ${namespace} scale ${kind} NAME --replicas=0`,
+  ];
+}
 
 /** For several at once: each volume that is left out costs one more run. One file a volume, so that none is written over. */
 function terminatingLines(matches: readonly Match[]): string[] {

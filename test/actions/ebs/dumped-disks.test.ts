@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { volumeForDisk } from '../../../src/actions/pv/volume-for-disk.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2Volume, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -40,4 +41,27 @@ it.each([
   expect(
     copies.map((copy) => volumeForDisk(copy, claim, [], { taken: new Set(), asked: undefined }, dump)),
   ).toMatchObject([{ spec: { csi: { volumeHandle: 'vol-1', volumeAttributes: { partition: '1' } } } }]);
+});
+
+it.each([
+  ['no claim', 'changes', []],
+  ['a claim of another namespace', 'blocked', [{ namespace: 'blog', name: 'files' }]],
+])('the snapshot of a disk without tags, whose manifest is tied to %s: %s', async (_, effect, claims) => {
+  const objects = [
+    {
+      apiVersion: 'v1',
+      kind: 'PersistentVolume',
+      metadata: { name: 'static' },
+      spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0' } },
+    },
+    ...claims.map((metadata) => ({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata,
+      spec: { volumeName: 'static' },
+    })),
+  ];
+  const files = objects.map((one) => ({ path: `/m/${one.kind}.json`, text: JSON.stringify(one) }));
+  const world = { objects: [nodeObject()], files, volumes: [ec2Volume('vol-0', { tags: {} })] };
+  expect(await planIn(ebsSnapshot, { namespace: 'shop', manifests: '/m' }, world)).toMatchObject({ effect });
 });

@@ -307,6 +307,7 @@ describe('kube/apply waits', () => {
   it('fact 14: for a Terminating namespace to be really gone, naming what holds it', async () => {
     const planned = await plan([NAMESPACE, CONFIG], { objects: [namespaceObject('shop', true)] });
     expect(itemsOf(planned)).toHaveLength(2);
+    expect('mind' in planned && planned.mind).toMatch(/^Namespace shop is still being deleted.*has 1 resource/);
     for (const item of itemsOf(planned)) {
       expect(item.ready).toBe(0);
       expect(item.because).toContain('persistentvolumeclaims. has 1 resource instances');

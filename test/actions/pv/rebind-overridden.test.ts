@@ -7,6 +7,7 @@ import {
   ec2VolumeFor,
   namespaceObject,
   nodeObject,
+  podObject,
   pvObject,
 } from '../../inventory/objects.ts';
 import type { Still } from '../../inventory/still-world.ts';
@@ -156,6 +157,7 @@ it('says how a person takes a claim off a volume that is no new one, where anoth
         pvObject(),
         pvObject({ name: 'pv-new', handle: 'vol-new', uid: 'new-uid', phase: 'Bound' }),
         claimObject({ volumeName: 'pv-new' }),
+        podObject(),
       ],
       volumes: [ec2Volume(), old],
     },
@@ -163,7 +165,7 @@ it('says how a person takes a claim off a volume that is no new one, where anoth
   );
   expect(found).toMatchObject({ effect: 'blocked' });
   expect('next' in found && found.next.join('\n')).toMatch(
-    /scale statefulset NAME --replicas=0\n.*policy Retain .*delete pvc data-kafka-0\n.*same --choose/,
+    /scale statefulset\/kafka --replicas=0\n.*policy Retain .*delete pvc data-kafka-0\n.*same --choose/,
   );
 });
 
