@@ -65,13 +65,14 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
 
 /**
  * The PersistentVolumes in the manifests that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
- * Also those that are tied to no claim: a claim may find them by their labels.
+ * With `unpaired`, also those that are tied to no claim: a claim of any namespace may find them by their labels.
  * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
  */
 export async function dumpedVolumesOf(
   { namespace, manifests }: { readonly namespace?: string | undefined; readonly manifests?: string | undefined },
   world: ReadWorld,
   { baseDir, choices }: Pick<Situation, 'baseDir' | 'choices'>,
+  { unpaired = false } = {},
 ): Promise<PvFacts[]> {
   if (namespace === undefined || manifests === undefined) return [];
   const files = await readManifests(world, manifests, baseDir).catch((error: unknown) => {
@@ -89,6 +90,6 @@ export async function dumpedVolumesOf(
     .map(pvFactsOf)
     .filter(
       ({ name, claim }) =>
-        (claim ? claim.namespace === namespace : !paired.has(name)) || named.has(name) || chosen.has(name),
+        (claim ? claim.namespace === namespace : unpaired && !paired.has(name)) || named.has(name) || chosen.has(name),
     );
 }

@@ -105,7 +105,7 @@ async function withNamed(
 ): Promise<NamespaceDisks> {
   const [found, dumped] = await Promise.all([
     disksOfNamespace(namespace, world, situation, only),
-    dumpedVolumesOf({ namespace, manifests }, world, situation),
+    dumpedVolumesOf({ namespace, manifests }, world, situation, { unpaired: true }),
   ]);
   const known = new Set(found.disks.map(({ volume }) => volume.id));
   const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];

@@ -265,7 +265,9 @@ function madeText(one: Candidate): string {
   // without a PersistentVolume only its tags tie a disk to the claim, and another cluster may have a claim of that name
   const clusters = one.pv ? [] : (one.cloud?.clusters ?? []);
   const tagged = clusters.length === 0 ? '' : `, tagged for cluster ${clusters.join(' and ')}`;
-  return madeAt(one) === '' ? '' : ` (made ${madeAt(one).slice(0, 16)}Z${tagged})`;
+  const copy = one.cloud?.snapshotId === undefined ? '' : ` from ${one.cloud.snapshotId}`;
+  const used = one.pv?.phase === 'Bound' ? ', Bound now' : '';
+  return madeAt(one) === '' ? '' : ` (made ${madeAt(one).slice(0, 16)}Z${copy}${tagged}${used})`;
 }
 
 function nameOf({ pv, cloud }: Candidate): string {
