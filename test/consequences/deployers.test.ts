@@ -4,6 +4,7 @@ import { application, listed, prune } from './application.ts';
 import { after, applying, claimed, deleting, make, patching } from './objects.ts';
 
 const UNKNOWN = ['PersistentVolumeClaim shop/uploads: unknown, maybe'];
+const ANYWHERE = ['PersistentVolumeClaim * of another cluster: unknown, maybe', ...UNKNOWN];
 const MARK = { 'argocd.argoproj.io/tracking-id': 'shop:/PersistentVolumeClaim:shop/uploads' };
 const deployed = (policy: 'Delete' | 'Retain' = 'Delete') => claimed('uploads', policy, { annotations: MARK });
 
@@ -60,7 +61,7 @@ describe('an Application that deploys Applications', () => {
 
   test('may say anything of its Applications when it is made', () => {
     const root = parent('', { syncPolicy: { automated: {} } });
-    expect(after([application(), ...deployed()], applying({ ...root, status: {} }, true))).toEqual(UNKNOWN);
+    expect(after([application(), ...deployed()], applying({ ...root, status: {} }, true))).toEqual(ANYWHERE);
   });
 });
 
@@ -92,9 +93,9 @@ test.each<[string, JsonObject, JsonObject, JsonObject]>([
 test('a restore brings deployers back as they were, unless it is of volumes alone', () => {
   const restore = (includedResources: string[]) =>
     applying(make('velero.io/v1 Restore velero/again', { spec: { includedNamespaces: ['argocd'], includedResources } }), true); // prettier-ignore
-  expect(after(deployed(), restore(['applications.argoproj.io']))).toEqual(UNKNOWN);
+  expect(after(deployed(), restore(['applications.argoproj.io']))).toEqual(ANYWHERE);
   expect(after(deployed(), restore(['persistentvolumeclaims', 'persistentvolumes']))).toEqual([]);
-  expect(after(deployed(), restore(['configmaps']))).toEqual(UNKNOWN);
+  expect(after(deployed(), restore(['configmaps']))).toEqual(ANYWHERE);
 });
 
 test('a sync writes back how many members a set has, and whether a backup location may be written to', () => {
@@ -233,11 +234,11 @@ describe('a restore', () => {
 
   test.each(['applications', 'Application', 'app', 'appsets', 'ks', 'hr', 'helmreleases'])(
     'brings a deployer back by the name %s, in any namespace',
-    (name) => expect(after(deployed(), restore('platform', name))).toEqual(UNKNOWN),
+    (name) => expect(after(deployed(), restore('platform', name))).toEqual(ANYWHERE),
   );
 
   test('may bring one back by a name that drctl does not know', () => {
-    expect(after(deployed(), restore('openshift-gitops', 'resourcesets'))).toEqual(UNKNOWN);
+    expect(after(deployed(), restore('openshift-gitops', 'resourcesets'))).toEqual(ANYWHERE);
     expect(after(deployed(), restore('wiki'))).toEqual([]);
   });
 
@@ -245,7 +246,7 @@ describe('a restore', () => {
     const set = make('apps/v1 StatefulSet shop/db', {
       annotations: { 'argocd.argoproj.io/tracking-id': 'shop:apps/StatefulSet:shop/db' },
     });
-    expect(after([set, ...claimed('uploads', 'Delete', { owners: [set] })], restore('argocd'))).toEqual(UNKNOWN);
+    expect(after([set, ...claimed('uploads', 'Delete', { owners: [set] })], restore('argocd'))).toEqual(ANYWHERE);
   });
 
   test('is told that an Application prunes in its namespace', () => {

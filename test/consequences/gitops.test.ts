@@ -366,6 +366,7 @@ describe('an ApplicationSet', () => {
       });
     const world = claimed('uploads', 'Delete', { annotations });
     expect(after(world, applying(root('argocd'), true))).toEqual([
+      'PersistentVolumeClaim * of another cluster: unknown, maybe',
       'PersistentVolumeClaim shop/uploads: unknown, maybe',
     ]);
     expect(after(world, applying(root('wiki'), true))).toEqual([]);

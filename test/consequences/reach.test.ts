@@ -98,7 +98,7 @@ describe('where nothing tells where a deployer will write, it reaches all namesp
 
 test('an Application may know this cluster by any name', () => {
   const named = { ...application({ spec: { destination: { name: 'prod', namespace: 'shop' } } }), status: {} };
-  expect(after(UPLOADS, applying(named, true))).toEqual(ASKS);
+  expect(after(UPLOADS, applying(named, true))).toEqual([expect.stringContaining('* of Application shop'), ...ASKS]);
 });
 
 test.each<JsonObject>([{ spec: { source: { targetRevision: 'v1' } } }, { operation: { sync: { revision: 'v1' } } }])(

@@ -8,11 +8,11 @@ const restore = (namespace: string, ...includedResources: string[]) =>
   );
 
 test.each([
-  ['argocd', 'Delete', 1],
-  ['argocd', 'Retain', 0],
+  ['argocd', 'Delete', 2],
+  ['argocd', 'Retain', 1],
   ['blog', 'Delete', 0],
 ] as const)(
-  'a restore of %s may bring a deployer that reaches a claim without a mark, under %s',
+  'a restore of %s may bring a deployer that reaches other clusters, and a claim without a mark under %s',
   (place, policy, doubts) => {
     expect(after(claimed('data', policy), restore(place))).toHaveLength(doubts);
   },
@@ -28,8 +28,8 @@ test.each([
 });
 
 test.each([
-  [['statefulsets'], 1],
-  [['secrets', 'cm'], 1],
+  [['statefulsets'], 2],
+  [['secrets', 'cm'], 2],
   [['pvc', 'persistentvolumes'], 0],
 ])('a restore of %j beside Argo CD may be what it waits for', (resources, doubts) => {
   expect(after(claimed('data', 'Delete'), restore('argocd', ...resources))).toHaveLength(doubts);

@@ -54,18 +54,27 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
   return found.size === 0 && isCutOff(application) ? [unlistedOf(application)] : [...found.values()];
 }
 
-/** Argo CD empties `status.resources` while it cannot reach the cluster of an Application. All that it deployed is still there. */
+/**
+ * Argo CD empties `status.resources` while it cannot reach the cluster of an Application, and one that is made again has no status yet. All that
+ * it deployed is still there.
+ */
 function isCutOff(application: Thing): boolean {
   const { object } = application;
-  const isUnknown = textAt(object, 'status', 'sync', 'status') === 'Unknown';
+  const isUnknown = (textAt(object, 'status', 'sync', 'status') ?? 'Unknown') === 'Unknown';
   return isRemote(application) && isUnknown && listAt(object, 'status', 'resources').length === 0;
 }
 
-function unlistedOf({ endpoint, object }: Thing): Managed {
-  const kind = 'PersistentVolumeClaim';
-  const name = `* of Application ${object.metadata.name} (Argo CD cannot tell what it has)`;
-  const thing = { endpoint, object: { apiVersion: 'v1', kind, metadata: { name } } };
-  return { thing, kind, prunable: false, isSynced: false, seen: false, isUnlisted: true };
+/** Stands for the claims of a cluster that drctl cannot see, where nothing lists them. */
+export function claimsElsewhere({ endpoint }: Thing, whose = 'another cluster'): Thing {
+  return { endpoint, object: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: `* of ${whose}` } } };
+}
+
+function unlistedOf(application: Thing): Managed {
+  const { spec, metadata } = application.object;
+  const cluster = textAt(spec, 'destination', 'name') ?? textAt(spec, 'destination', 'server') ?? '';
+  const whose = `Application ${metadata.name} on cluster ${cluster} (Argo CD cannot tell what it has)`;
+  const thing = claimsElsewhere(application, whose);
+  return { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: false, isUnlisted: true };
 }
 
 /**
@@ -170,9 +179,25 @@ export function isRemote({ object }: Thing): boolean {
 
 const OWN_SERVER = 'https://kubernetes.default.svc';
 
-/** On a cluster that cannot be seen, nobody can tell whether claims go with it: a set's policy says so, and an operator decides. */
+export const DEPLOYERS: ReadonlySet<string> = new Set([
+  'Application',
+  'ApplicationSet',
+  'Kustomization',
+  'HelmRelease',
+]);
+
+/** The last ones keep data, though their groups are harmless otherwise. */
+const HOLDERS = new Set([
+  ...['StatefulSet', 'CustomResourceDefinition', ...DEPLOYERS],
+  ...['Prometheus', 'Alertmanager', 'ThanosRuler', 'LokiStack', 'TempoStack'],
+]);
+
+/**
+ * On a cluster that cannot be seen, nobody can tell whether claims go with it: a set's policy says so, an operator decides, and a deployer or a
+ * definition takes along objects that nothing here lists.
+ */
 export function mayTakeAlong({ apiVersion, kind }: KubeObject): boolean {
-  return kind === 'StatefulSet' || isOfDatabase(apiVersion, kind);
+  return HOLDERS.has(kind) || isOfDatabase(apiVersion, kind);
 }
 
 /** The label that Argo CD recommends for itself, and the setting that names another one (argo-cd docs: resource_tracking). */

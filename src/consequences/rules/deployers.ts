@@ -9,12 +9,13 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
 import { isElsewhere, PLACE } from './argocd-applications.ts';
 import { isAtRest, isCompared, syncs } from './argocd-comparison.ts';
-import { isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resources.ts';
+import { throughNewApplications } from './argocd-elsewhere.ts';
+import { claimsElsewhere, isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
 import { allBelow, dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
 import { prunedAfterRestore } from './pruned-restores.ts';
-import { bringsDeployers, claimsBeside } from './restores.ts';
+import { bringsDeployers, bringsHub, claimsBeside } from './restores.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
@@ -109,7 +110,13 @@ function reachOfSets(view: ClusterView): readonly Thing[] {
           ]
         : [set],
     )
-    .flatMap((one) => dataInReach([one], view));
+    .flatMap((one) => dataAnywhere(one, view))
+    .concat(view.ofKind(ARGO, 'ApplicationSet').flatMap((set) => throughNewApplications(set, view)));
+}
+
+/** The data in its reach, on this cluster and on others. */
+function dataAnywhere(top: Thing, view: ClusterView): Thing[] {
+  return [...dataInReach([top], view), ...dataElsewhere(top, view)];
 }
 
 /**
@@ -163,11 +170,7 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (isKind(is, ARGO, 'Application'))
     return syncs(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view)) ? throughSync(is, view) : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
-  // which deployers a backup has, and where they write, is not known here
-  if (kind === 'Restore')
-    return bringsDeployers(is, view)
-      ? [...deployedData(view), ...view.ofKind('', 'PersistentVolumeClaim')]
-      : claimsBeside(is, view);
+  if (kind === 'Restore') return throughRestore(is, view);
   // of those that Flux deploys with, not all may be readable
   if (groupOf(is.object.apiVersion) === `source.${FLUX}`) return was ? [] : view.all().filter(hasFluxLabel);
   if (kind === 'CustomResourceDefinition' && !isOfDeployer(metadata.name)) return markedBy(metadata.name, view);
@@ -175,6 +178,17 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
     // one that is made has no Application yet that it would treat otherwise
     return was && groupsOf(fieldOf(is.object, 'spec', 'template')).some(isOfDeployerGroup) ? deployedData(view) : [];
   return isOfDeployer(metadata.name) || SETTINGS.test(metadata.name) ? deployedData(view) : [];
+}
+
+/** Which deployers a backup has, and where they write, is not known here. */
+function throughRestore(restore: Thing, view: ClusterView): readonly Thing[] {
+  if (!bringsDeployers(restore, view)) return claimsBeside(restore, view);
+  const isOfHub = isKind(restore, 'velero.io', 'Restore') && bringsHub(restore, view);
+  return [
+    ...deployedData(view),
+    ...view.ofKind('', 'PersistentVolumeClaim'),
+    ...(isOfHub ? [claimsElsewhere(restore)] : []),
+  ];
 }
 
 /** An Application, or the template of a set, no longer ignores a difference: for example the number of members. */
@@ -191,7 +205,7 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
   if (!isKind(deployer, ARGO, 'Application'))
     return [
       ...throughSet(undefined, deployer, view),
-      ...view.ownedBy(deployer.object.metadata.uid).flatMap((one) => dataInReach([one], view)),
+      ...view.ownedBy(deployer.object.metadata.uid).flatMap((one) => dataAnywhere(one, view)),
     ];
   return syncs(deployer) ? throughSync(deployer, view) : [];
 }
@@ -199,7 +213,7 @@ function throughIgnored(deployer: Thing, view: ClusterView): readonly Thing[] {
 /** A sync writes all objects of its source, and runs its hooks. What they say, drctl cannot read: so all data in its reach is in doubt. */
 function throughSync(application: Thing, view: ClusterView): readonly Thing[] {
   const bySets = allBelow([application], view).some(maySetControllerStart) ? reachOfSets(view) : [];
-  return [...dataInReach([application], view), ...dataElsewhere(application, view), ...bySets];
+  return [...dataAnywhere(application, view), ...throughNewApplications(application, view), ...bySets];
 }
 
 /** It deploys the controller of ApplicationSets, and a sync may write the replicas back that a freeze has taken away. */
@@ -219,7 +233,7 @@ function throughSet(was: Thing | undefined, is: Thing, view: ClusterView): reado
   const others = takenOver(is, view).filter(({ object }) => !owned.has(object));
   const isSame = was !== undefined && isDeepStrictEqual(withoutGenerators(was), withoutGenerators(is));
   const written = isSame || was === undefined ? [] : view.ownedBy(is.object.metadata.uid);
-  return [...others, ...written].flatMap((one) => dataInReach([one], view));
+  return [...[...others, ...written].flatMap((one) => dataAnywhere(one, view)), ...throughNewApplications(is, view)];
 }
 
 function withoutGenerators(set: Thing): unknown {
@@ -248,7 +262,8 @@ function deployedData(view: ClusterView): Thing[] {
   });
   // the deployer of a StatefulSet may be gone, and the claims of that set bear no mark
   const holders = found.filter((one) => !isData(one) && view.ownedBy(one.object.metadata.uid).length > 0);
-  return [...found, ...dataInReach(holders, view)];
+  const elsewhere = applications.filter(syncs).flatMap((one) => dataElsewhere(one, view));
+  return [...found, ...dataInReach(holders, view), ...elsewhere];
 }
 
 function hasFluxLabel({ object }: Thing): boolean {

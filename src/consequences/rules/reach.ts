@@ -5,7 +5,7 @@ import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
-import { isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import { DEPLOYERS, isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {
   dependentsOf,
@@ -52,8 +52,6 @@ function deploysPrograms(one: Thing): boolean {
   const isUnlisted = kinds.length === 0 && (isFluxDeployer(one) || isKind(one, ARGO, 'Application'));
   return isUnlisted || kinds.some((kind) => PROGRAMS.has(kind));
 }
-
-const DEPLOYERS = new Set(['Application', 'ApplicationSet', 'Kustomization', 'HelmRelease']);
 
 /** Nothing tells where it will write: it makes a deployer that is gone or may not be read, or it has never said what it deploys. */
 function mayWriteAnywhere(deployer: Thing, view: ClusterView): boolean {
@@ -145,7 +143,10 @@ function namespaceOf(endpoint: Thing['endpoint'], name: string): Thing {
 
 function adviceOn(data: Thing, keep: string, view: ClusterView): string {
   const { kind, metadata } = data.object;
-  if (view.find(data) === undefined) return 'It is on another cluster';
+  if (view.find(data) === undefined)
+    return metadata.name.startsWith('*')
+      ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
+      : 'It is on another cluster';
   if (kind === 'Backup') return 'Velero deletes an expired backup once its storage is writable';
   return metadata.deletionTimestamp === undefined
     ? keep

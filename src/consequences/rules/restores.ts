@@ -36,18 +36,24 @@ export function claimsBeside(restore: Thing, view: ClusterView): Thing[] {
  * namespace in which deployers usually live, or have lived by their marks.
  */
 export function bringsDeployers(restore: Thing, view: ClusterView): boolean {
-  const names = resourcesOf(restore);
-  if (names.some((one) => DEPLOYERS.test(one))) return true;
+  if (bringsHub(restore, view)) return true;
   if (isOfVolumes(restore)) return false;
   const homes = [
-    'argocd',
-    ...textsAt(restore.object, 'spec', 'includedNamespaces').filter((one) => /argo|flux|gitops/.test(one)),
-    ...[...view.ofKind('argoproj.io', 'Application'), ...fluxDeployersIn(view)].map(
-      ({ object }) => object.metadata.namespace,
-    ),
+    ...fluxDeployersIn(view).map(({ object }) => object.metadata.namespace),
     ...view.all().flatMap(homesOf),
   ];
   return homes.some((place) => restoresInto(restore, place));
+}
+
+/** Whether it is a restore of deployers, and not of an application with its own HelmRelease. Those may deploy to other clusters. */
+export function bringsHub(restore: Thing, view: ClusterView): boolean {
+  if (resourcesOf(restore).some((one) => DEPLOYERS.test(one))) return true;
+  const homes = [
+    'argocd',
+    ...textsAt(restore.object, 'spec', 'includedNamespaces').filter((one) => /argo|flux|gitops/.test(one)),
+    ...view.ofKind('argoproj.io', 'Application').map(({ object }) => object.metadata.namespace),
+  ];
+  return !isOfVolumes(restore) && homes.some((place) => restoresInto(restore, place));
 }
 
 /** Whether it may bring a storage location back: those live in the namespace of Velero, as the Restore does. */
