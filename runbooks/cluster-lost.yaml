@@ -112,7 +112,8 @@ phases:
         verify:
           - object: { apiVersion: v1, kind: PersistentVolumeClaim, namespace: '${{ each.key }}' }
             over: items
-            expect: self.status.phase == "Bound"
+            # With no item all claims are judged. One that names no volume may wait for its first pod: the last look judges it.
+            expect: self.status.phase == "Bound" || !has(self.spec.volumeName)
             within: 2m
   - id: data
     title: Start the services that keep data

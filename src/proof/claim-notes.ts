@@ -58,7 +58,7 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       const isBack = isOwn && had.length > 0 && had.every(({ isBoundSince }) => isBoundSince);
       if (!pv) return [];
       if ((isBack && !at.foreign.has(disk.id)) || earlier.includes(diskOf(pv)))
-        return had.filter((one) => one.isBoundSince && diskOf(one) !== diskOf(pv)).map(leftNote);
+        return had.filter((one) => diskOf(one) !== diskOf(pv)).map(leftNote);
       if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return [];
       const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
@@ -70,9 +70,9 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
 }
 
-/** The claim was on a wrong disk for a while, and its pod may have written there. */
+/** The claim was on another disk for a while, and its pod may have written there. */
 function leftNote(one: VolumeBefore): string {
-  return `; claim ${one.claim} was on ${diskOf(one)} when this run began: what it wrote there is not copied back`;
+  return `; claim ${one.claim} was ${one.isBoundSince ? `on ${diskOf(one)} when this run began` : `also on ${diskOf(one)}`}: what it wrote there is not copied back`;
 }
 
 /** The claim may have been moved to this copy. Or it is left of a test of a backup, and has what that test wrote. */

@@ -164,6 +164,7 @@ async function claimsIn(
             dumped: said.dumped,
             since: from,
             isSaid: since !== undefined,
+            began,
             setAside,
             givenUp,
           },
@@ -192,11 +193,7 @@ async function claimsIn(
     successors: await successorsOf(disksUnder(entered, cloud), world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     lost: endpoint === 'cluster' ? (cluster?.lost ?? []) : [],
-    dumped: new Map(
-      said.dumped.flatMap((one) =>
-        one.namespace === namespace && one.handle ? [[one.name, one.disk ?? one.handle]] : [],
-      ),
-    ),
+    dumped: dumpedDisksOf(namespace, said),
     paired: said.pairedIn(namespace, since),
     chosen: new Set(chosen),
     choices,
@@ -208,13 +205,15 @@ async function claimsIn(
   });
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
-  return [
-    vanishedFindings(own, place, givenUp),
-    unmadeFindings(place, givenUp, mounted),
-    missing,
-    copied,
-    stand,
-  ].flat();
+  const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, mounted)];
+  return [...gone, ...missing, ...copied, ...stand];
+}
+
+/** By the name of a claim: the disk that the manifests give it. */
+function dumpedDisksOf(namespace: string, { dumped }: FromManifests): Map<string, string> {
+  return new Map(
+    dumped.flatMap((one) => (one.namespace === namespace && one.handle ? [[one.name, one.disk ?? one.handle]] : [])),
+  );
 }
 
 function disksUnder(volumes: readonly PvFacts[], disks: readonly CloudVolume[] = []): CloudVolume[] {

@@ -23,6 +23,8 @@ interface Place {
   /** RFC 3339: when the disaster began, or the run where nobody said that. */
   readonly since: string;
   readonly isSaid: boolean;
+  /** RFC 3339: when the run began. */
+  readonly began: string | undefined;
   /** Handles of the volumes that this run has set aside: it tells of them itself. */
   readonly setAside: readonly string[];
   /** Claims, with their namespace, that a person has given up. */
@@ -94,8 +96,11 @@ function youngerThanSaid({ namespace, claims, volumes, since, isSaid, now, dumpe
     }));
 }
 
-/** Made after the incident start, and used by a claim that is on another volume now. If that time is too early, the newest data is there. */
-function leftAside({ namespace, claims, volumes, disks, since, isSaid, setAside }: Place): Finding[] {
+/**
+ * Made after the incident start, and used by a claim that is on another volume now. If that time is too early, the newest data is there. An old
+ * disk under a new PersistentVolume counts if the claim has left it during the run.
+ */
+function leftAside({ namespace, claims, volumes, disks, since, isSaid, began, setAside }: Place): Finding[] {
   if (!isSaid) return [];
   const there = new Set(claims.map(({ name }) => name));
   const made = new Map(disks?.filter(isThere).map(({ id, createTime }) => [id, createTime]));
@@ -105,9 +110,11 @@ function leftAside({ namespace, claims, volumes, disks, since, isSaid, setAside 
   ]);
   const names = volumes
     .filter(({ claim, phase }) => phase !== 'Bound' && claim?.namespace === namespace && there.has(claim.name))
-    .filter(({ handle = '', createdAt = '' }) => {
+    .filter(({ handle = '', createdAt = '', phase, phaseSince = '' }) => {
       const id = ec2VolumeIdOf(handle);
-      return !told.has(handle) && isSince(id === undefined ? createdAt : (made.get(id) ?? ''), { since });
+      const isLeft = phase === 'Released' && began !== undefined && isSince(phaseSince, { since: began });
+      const madeAt = id === undefined || (isLeft && made.has(id)) ? createdAt : (made.get(id) ?? '');
+      return !told.has(handle) && isSince(madeAt, { since });
     })
     .map(({ name }) => name);
   if (names.length === 0) return [];

@@ -71,6 +71,33 @@ describe('the last look at what no step has named', () => {
     },
   );
 
+  it('counts as lost what is on the other one of two disks that a claim had', async () => {
+    const before = ['vol-0', 'vol-1'].map((handle) => ({
+      name: handle,
+      handle,
+      namespace: 'shop',
+      claim: 'data-db-0',
+    }));
+    const found = await lookWith({ before, chosen: ['shop/data-db-0'] });
+    expect(found.flatMap(({ exchanged }) => exchanged ?? [])).toEqual([expect.stringContaining('was also on vol-1')]);
+  });
+
+  it.each([
+    [AFTER, 1],
+    ['2030-01-01T00:00:00Z', 0],
+  ])('an old disk under a new volume, which a claim has left, in a run that began at %s', async (began, count) => {
+    const left = pvObject({
+      name: 'pv-1',
+      claim: 'shop/data-db-0',
+      handle: 'vol-1',
+      phaseSince: '2029-01-01T00:00:00Z',
+    });
+    const objects = [...(WELL.objects ?? []), marked(left, { creationTimestamp: AFTER })];
+    const still = { objects, volumes: [disk('vol-0'), disk('vol-1')] };
+    const found = await lookWith({ began, chosen: ['shop/data-db-0'] }, still);
+    expect(found.filter(({ exchanged }) => exchanged?.startsWith('What was written to pv-1'))).toHaveLength(count);
+  });
+
   it('says what to do where a pod waits for a claim that was given up', async () => {
     const still = { ...WELL, objects: [...(WELL.objects ?? []), podObject({ claim: 'cache', phase: 'Pending' })] };
     expect(wrongIn(await lookWith({ givenUp: ['shop/cache', 'shop/unused'] }, still))).toEqual([

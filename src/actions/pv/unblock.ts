@@ -24,7 +24,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
           'look for a backup: velero backup get',
           'look for CSI snapshots, which outlive their namespace: kubectl get volumesnapshotcontents',
           snapshotsOf(match.claim.namespace),
-          `if you know a snapshot that has no tags: --choose ${match.claim.namespace}/${match.claim.name}=SNAPSHOT`,
+          `if you know its disk, or a snapshot that has no tags: --choose ${match.claim.namespace}/${match.claim.name}=ID`,
         ],
   'two-volumes': (match) => [...lostClusterLines(match), ...chooseLines(match)],
   held: ({ claim }) => [showLine('pvc', undefined, claim.namespace)],
