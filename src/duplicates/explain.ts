@@ -289,12 +289,13 @@ function consequenceOf(
   loss: string,
 ): string {
   if (nature === 'redefinition') {
-    const prunes = targets.some((one) => one.prunes);
+    const pruning = targets.filter((one) => one.prunes).length;
+    const why = pruning === targets.length ? ': prune is on' : ', if that one has prune on; not all of them have';
     const waits = isRefused(collision) || collision.manifests.every(isOfSet);
     return (
       `${appliedTwice(collision)} ${waits ? 'Once one of them is removed, all' : 'All'} ` +
       'that is tracked under this name and is not in the source that remains ' +
-      `${prunes ? 'is deleted at the next sync: prune is on' : 'can be pruned'}.`
+      `${pruning > 0 ? `is deleted at the next sync${why}` : 'can be pruned'}.`
     );
   }
   // of copies it does not matter which one stays, but an ApplicationSet also becomes the owner

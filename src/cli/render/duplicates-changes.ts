@@ -71,7 +71,7 @@ export type Seen = 'all' | 'part' | 'nothing';
 
 const NO_CHANGE: Readonly<Record<Seen, string>> = {
   all: 'drctl found no deletion.',
-  part: 'drctl found no deletion. It could not judge what is named below.',
+  part: 'drctl found no deletion. It has not seen the objects of what is named below.',
   nothing: 'drctl cannot tell what is deleted: it has read no file.',
 };
 
@@ -185,7 +185,7 @@ function unaccountedText(gone: readonly Manifest[]): string {
 
 /** A name is never cut: where the table would be too wide, the reason stands below it. */
 function prunedLines(rows: readonly (readonly string[])[], width: number): string[] {
-  const isNarrow = rows.every(([name = '']) => name.split(' ').every((word) => 4 * word.length < width));
+  const isNarrow = rows.every(([name = '']) => 2 * name.length < width);
   if (isNarrow) return columns(rows, width, '  ');
   return rows.flatMap(([name = '', why = '']) => [`  ${name}`, ...wrapped(why, width, '      ', '      ')]);
 }

@@ -113,7 +113,13 @@ function seenOf({ files, notSeen, unrendered, unreadable }: DuplicatesReport): S
 }
 
 function gatheredLines({ first, alike }: Gathered, look: Look, paint: Paint): string[] {
-  const names = alike.slice(0, 3).map(labelOf).join(', ');
+  // one name in several clusters: its file tells them apart
+  const labels = [first, ...alike].map(labelOf);
+  const placed = (one: Finding): string =>
+    labels.indexOf(labelOf(one)) === labels.lastIndexOf(labelOf(one))
+      ? labelOf(one)
+      : `${labelOf(one)} (${one.occurrences[0]?.file ?? ''})`;
+  const names = alike.slice(0, 3).map(placed).join(', ');
   const said = `The same is true of ${counted(alike.length, 'more object')}: ${names}${alike.length > 3 ? ', …' : ''}`;
   return [...findingLines(first, look, paint), ...(alike.length > 0 ? wrapped(said, look.width, '  ', '  ') : [])];
 }
