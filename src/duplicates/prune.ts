@@ -21,7 +21,7 @@ type Guard =
   | `${'Prune' | 'Delete'}=${'false' | 'confirm'}`
   | 'prune: disabled'
   | 'reconcile: disabled'
-  | typeof HOOK
+  | (typeof HOOKS)[number]
   | typeof KEEP
   | typeof DEFINITION
   | typeof WITH_ITS_SET
@@ -62,7 +62,8 @@ export function isOfSet({ kind, madeBy }: Manifest): boolean {
 }
 
 const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
-const HOOK = 'argocd.argoproj.io/hook';
+/** Argo CD takes a hook of Helm for one of its own, also outside of a chart (gitops-engine, `IsHook`). */
+const HOOKS = ['argocd.argoproj.io/hook', 'helm.sh/hook'] as const;
 const KEEP = 'helm.sh/resource-policy';
 const DEFINITION = 'a cascade leaves definitions';
 export const WITH_ITS_SET = 'its ApplicationSet stays';
@@ -133,8 +134,9 @@ function markOf(
   if (!isJsonObject(metadata)) return undefined;
   const { annotations, labels } = metadata;
   if (owner?.tool === 'flux') return fluxGuardIn([annotations, labels], owner);
-  const hook = isJsonObject(annotations) ? textOf(annotations[HOOK]) : undefined;
-  if (!isOwnerDeleted && hook !== undefined && hook !== 'Skip') return HOOK;
+  const phaseOf = (key: string) => (isJsonObject(annotations) ? textOf(annotations[key]) : undefined);
+  const hook = HOOKS.find((key) => phaseOf(key) !== undefined);
+  if (!isOwnerDeleted && hook && !['Skip', 'crd-install'].includes(phaseOf(hook) ?? '')) return hook;
   if (isOwnerDeleted && isJsonObject(value) && value['kind'] === 'CustomResourceDefinition') return DEFINITION;
   if (isOwnerDeleted && isJsonObject(annotations) && textOf(annotations[KEEP]) === 'keep') return KEEP;
   const listed = syncOptionsOf(value);

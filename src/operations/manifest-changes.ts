@@ -1,3 +1,4 @@
+import { dirname } from 'node:path/posix';
 import { isBesideChart, isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { withClustersOf } from '../duplicates/bootstraps.ts';
@@ -301,7 +302,8 @@ function whyGoneIn(
     if (isPlain(one.namespace) && unplaced.has(keyOf(one))) return OR_UNPLACED;
     const why =
       standing.isLeftBehind(one) || off.has(labelOf(one)) ? LEFT_BEHIND : files.has(one.file) ? NOT_DEPLOYED : GONE;
-    return `${why}${isOfChartIn(later, one) ? OR_OWN_CHART : orChart}`;
+    const orFetched = later.fetching.has(dirname(one.file)) ? OR_FETCHED : orChart;
+    return `${why}${isOfChartIn(later, one) ? OR_OWN_CHART : orFetched}`;
   };
 }
 
@@ -363,6 +365,7 @@ const OR_COMPUTED = `${NOT_DEPLOYED}, unless the template of its set computes th
 const OR_UNPLACED = `${NOT_DEPLOYED}, unless its owner puts the other one of that name into this namespace`;
 const ELSEWHERE = 'it goes to another cluster, and its data does not go with it';
 const OR_OWN_CHART = ', unless its chart makes it in another way';
+const OR_FETCHED = ', unless a chart or a remote base of its kustomization has it too';
 const MOVED = 'it is known by another identity now';
 const PERHAPS_MOVED = `${MOVED}, if its kind has a namespace`;
 const GONE = 'its manifest is gone';

@@ -52,6 +52,8 @@ export interface Scan {
   readonly notSeen: readonly NotRead[];
   /** Charts and remote bases of kustomizations, once for each that names one. */
   readonly fetched: readonly string[];
+  /** The folders of the kustomizations that take those. */
+  readonly fetching: ReadonlySet<string>;
   readonly unread: readonly Unread[];
   /** Owners that read a folder which is not there (place.ts). */
   readonly stuck: ReadonlySet<string>;
@@ -76,6 +78,7 @@ interface Gathered {
   readonly unrendered: Map<string, UnrenderedChart & { files: number; values: string[] }>;
   readonly notSeen: NotRead[];
   readonly fetched: string[];
+  readonly fetching: Set<string>;
   readonly unread: Unread[];
   readonly stuck: Set<string>;
   readonly off: Manifest[];
@@ -96,6 +99,7 @@ export async function scanAll(roots: readonly InputRoot[], from: ManifestFiles, 
     unrendered: new Map(),
     notSeen: [],
     fetched: [],
+    fetching: new Set(),
     unread: [],
     stuck: new Set(),
     off: [],
@@ -156,6 +160,7 @@ async function scanRoot(
   const { written, first } = await withDeployed(read, listing, from, into);
   const { kustomizations, around } = written;
   into.fetched.push(...kustomizations.flatMap(({ file, fetches }) => (isKeptToRead(file) ? [] : fetches)));
+  for (const { folder, fetches } of kustomizations) if (fetches.length > 0) into.fetching.add(folder);
   // only a first look tells which ConfigMaps a cluster has, and their variables may choose other folders
   const sources = await valuesOf(variableSourcesIn(first.manifests), { reread: rereading(into, from) });
   const placement = sources.size === 0 ? first : place(written, sources);

@@ -139,3 +139,28 @@ it('a duplicate that was there is new once it breaks a build', async () => {
   );
   expect(duplicates.map(({ name, passes }) => [name, passes])).toEqual([['a', undefined]]);
 });
+
+it('a manifest that goes from beside a remote base may be one of two', async () => {
+  const remote = 'https://example.com/release.yaml';
+  const rest = { 'top/k.yaml': flux('k', './k'), 'k/kustomization.yaml': list(`"${remote}"`) };
+  const both = {
+    'k/kustomization.yaml': list(`"${remote}"`, 'ns.yaml'),
+    'k/ns.yaml': manifest('v1', 'Namespace', 'shop'),
+  };
+  const { changes } = await changeOf({ ...rest, ...both }, rest);
+  expect(changes?.pruned.map(({ because }) => because)).toEqual([
+    expect.stringContaining('unless a chart or a remote'),
+  ]);
+});
+
+it.each([
+  ['Argo CD', 'post-install', 'helm.sh/hook'],
+  ['Argo CD', 'crd-install', undefined],
+  ['Flux', 'post-install', undefined],
+])('%s, and a hook of Helm for %s that leaves Git: kept by %s', async (tool, phase, guard) => {
+  const metadata = { name: 'once', namespace: 'shop', annotations: { 'helm.sh/hook': phase } };
+  const rest = { 'top/k.yaml': tool === 'Flux' ? flux('k', './k') : application('k', 'k'), 'k/a.yaml': other };
+  const job = JSON.stringify({ apiVersion: 'batch/v1', kind: 'Job', metadata });
+  const { changes } = await changeOf({ ...rest, 'k/job.yaml': job }, rest);
+  expect(changes?.pruned.map((one) => one.guard)).toEqual([guard]);
+});

@@ -65,7 +65,12 @@ export function duplicatesSarif(report: DuplicatesReport): unknown {
           ...notSeenResults(report),
           ...unplacedTexts(report).map((text) => result('not-seen', 'note', text, [WHOLE])),
           ...report.unreadable.map((one) =>
-            result('unreadable', one.passes ? 'warning' : 'error', `${one.file} is not compared: ${one.reason}`, [one]),
+            result(
+              'unreadable',
+              one.passes ? 'warning' : 'error',
+              `${one.file} may not be compared whole: ${one.reason}`,
+              [one],
+            ),
           ),
         ],
       },
