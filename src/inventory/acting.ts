@@ -29,11 +29,17 @@ export function isActing(object: KubeObject): boolean {
   }
 }
 
-/** The kubectl command that stops an Application, or a deployer of Flux. Undefined for other kinds. */
+const STOPPED: Readonly<Record<string, JsonObject>> = {
+  Application: { syncPolicy: { automated: null } },
+  Schedule: { paused: true },
+  BackupStorageLocation: { accessMode: 'ReadOnly' },
+};
+
+/** The kubectl command that stops a deployer, or the backups of Velero. Undefined for other kinds. */
 export function stopLine({ apiVersion, kind, metadata: { namespace = '', name } }: KubeObject): string | undefined {
   const isFlux = FLUX_DEPLOYERS.some((one) => one.kind === kind);
-  if (kind !== 'Application' && !isFlux) return undefined;
-  const spec: JsonObject = isFlux ? { suspend: true } : { syncPolicy: { automated: null } };
+  const spec = isFlux ? { suspend: true } : STOPPED[kind];
+  if (!spec) return undefined;
   const resource = `${resourceOf(kind)}.${groupOf(apiVersion)}`;
   return commandLine([
     'kubectl',

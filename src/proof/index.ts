@@ -47,7 +47,7 @@ export const prove: Prover = async (recovered, world) => {
     const findings = await seen(async () => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
-        ...claims.filter(({ state }) => !place.isNamedOnly || state !== 'ok'),
+        ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
         ...(await workloadsIn(place, said, world)),
       ];
       return there.length > 0
@@ -65,6 +65,14 @@ export const prove: Prover = async (recovered, world) => {
   const all = [...found, ...beside];
   return [...unread, ...(await Promise.all(all)).flat()];
 };
+
+/** What is wrong with claims of a namespace that this run does not recover. It takes no `--choose` for them. */
+function forAnotherRun(claims: readonly Finding[], namespace: string): Finding[] {
+  const how = `in a run of its own for namespace ${namespace}, started with --alongside: --choose`;
+  return claims
+    .filter(({ state }) => state !== 'ok')
+    .map((one) => ({ ...one, text: one.text.replace(/:? --choose/, `, ${how}`) }));
+}
 
 /** The person who copies the command may have another cluster selected. */
 function withPlace(finding: Finding, endpoint: string, { contexts }: Recovered): Finding {

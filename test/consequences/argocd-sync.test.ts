@@ -78,16 +78,18 @@ describe('a sync that is ended', () => {
     };
   };
   const ending = { status: { operationState: { phase: 'Terminating' } } };
+  const TASKS = 'Job * of Application shop: none, maybe';
 
   test('deletes the hooks that still run, with what they own', () => {
     const set = make('apps/v1 StatefulSet shop/db');
     const app = waitingFor('StatefulSet', 'db', 'Running', { group: 'apps' });
     expect(after([app, set, ...claimed('uploads', 'Delete', { owners: [set] })], patching(app, ending))).toEqual([
+      TASKS,
       ...MAY,
       'StatefulSet shop/db: none, maybe',
     ]);
     const job = waitingFor('Job', 'migrate', 'Running', { group: 'batch' });
-    expect(after([job], patching(job, ending))).toEqual([]);
+    expect(after([job], patching(job, ending))).toEqual([TASKS]);
     const owner = make('batch/v1 Job shop/migrate');
     expect(after([job, owner, ...claimed('uploads', 'Delete', { owners: [owner] })], patching(job, ending))).toContain(
       MAY[0],
@@ -103,13 +105,14 @@ describe('a sync that is ended', () => {
           : { ...one, metadata: { ...one.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' } },
       );
     expect(after([app, ...leaving('Delete')], patching(app, ending))).toEqual([
+      TASKS,
       'PersistentVolumeClaim shop/uploads: unknown, maybe',
     ]);
-    expect(after([app, ...leaving('Retain')], patching(app, ending))).toEqual([]);
+    expect(after([app, ...leaving('Retain')], patching(app, ending))).toEqual([TASKS]);
   });
 
   test('leaves those that have ended', () => {
     const app = waitingFor('PersistentVolumeClaim', 'uploads', 'Succeeded');
-    expect(after([app, ...claimed('uploads', 'Delete')], patching(app, ending))).toEqual([]);
+    expect(after([app, ...claimed('uploads', 'Delete')], patching(app, ending))).toEqual([TASKS]);
   });
 });

@@ -220,7 +220,7 @@ function refusals(given: ApplyInput, seen: ApplySeen, about: string | undefined)
             `namespace: ${claim.split('/')[0] ?? ''}, manifests: ${JSON.stringify(given.path)}`,
             'asks',
           )
-        : `bring back namespace ${claim.split('/')[0] ?? ''} first: the same run with --param namespace=${claim.split('/')[0] ?? ''}`,
+        : `bring back namespace ${claim.split('/')[0] ?? ''} first: the same run with --param namespace=${claim.split('/')[0] ?? ''} --alongside`,
     ],
   }));
   const unready = seen.unready.map(({ database, because, next }) => ({

@@ -210,17 +210,18 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const { impactAt } = situation;
   const mayBeUsed = !refused && !seen.restore && impactAt !== undefined && (isUsed || seen.missing.length > 0);
   const told = mayBeUsed
-    ? withoutBackup(found, chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now), isUsed)
+    ? withoutBackup(found, chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now), isUsed, situation)
     : found;
   return { ...told, ...(lost !== undefined && { lost }) };
 }
 
 /**
- * The plan says before workloads are stopped that no backup will do. If one `isUsed` for certain, and only another Schedule has one, a person
+ * The plan says before workloads are stopped that no backup will do, or that the chosen one is in doubt. If one `isUsed` for certain, and only another Schedule has one, a person
  * must choose. What is only missing, an earlier step may still bring.
  */
-function withoutBackup(found: Planned, chosen: Chosen, isUsed: boolean): Planned {
-  const [first] = chosen.backup ? [] : chosen.guards;
+function withoutBackup(found: Planned, chosen: Chosen, isUsed: boolean, situation: Situation): Planned {
+  // an earlier step may keep a backup from running out
+  const first = chosen.guards.find(({ guard }) => guard.name !== 'expires' && !isOverridden(guard, situation));
   if (chosen.other && isUsed) return forGood(chosen) ?? found;
   return first && found.effect === 'blocked'
     ? { ...found, mind: `The run may stop at the restore: ${first.because}` }

@@ -184,7 +184,16 @@ function ended(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[]
   const places = runningHooksOf(was.object).map((one) => textAt(one, 'namespace'));
   // pods are not in the view, so nobody can tell which claims those of a hook use
   const held = keptByPods(view).filter(({ object }) => places.includes(object.metadata.namespace));
+  // tasks come and go within seconds, and a freeze must not ask again for each: so none is named
+  const metadata = { name: `* of Application ${is.object.metadata.name}` };
+  const tasks = { endpoint: is.endpoint, object: { apiVersion: 'batch/v1', kind: 'Job', metadata } };
   return [
+    {
+      thing: tasks,
+      through: 'a hook that still runs, such as a migration, is deleted when its sync is ended',
+      data: 'none',
+      may: true,
+    },
     // a hook may end by itself first
     ...hooksRunningFor(was, view).map((one) => ({ ...reactionOf(one, through), may: true as const })),
     ...doubtsAbout(

@@ -100,6 +100,14 @@ describe('a step that names a Schedule without backups', () => {
     expect(blockedBecause(planned)).toMatch(/Schedule daily has no backup of shop.*--backup hourly-1/s);
   });
 
+  it('says so in the plan also where the backup that it would take is in doubt', async () => {
+    const partial = { ...hourly, status: { ...hourly.status, phase: 'PartiallyFailed', errors: 2 } };
+    const given = { ...input, schedule: 'hourly' };
+    expect(await planIn(veleroRestore, given, { objects: [namespaceObject(), partial] }, IMPACT)).toMatchObject({
+      mind: expect.stringMatching(/^The run may stop at the restore: .*PartiallyFailed/) as string,
+    });
+  });
+
   it('says so in the plan also where there is no backup at all', async () => {
     const planned = await planWith();
     expect(planned).toMatchObject({
