@@ -14,3 +14,8 @@ export function isResourceSet(label: string): boolean {
 export function fluxMarksOf({ label }: Pick<Owner, 'label'>): string {
   return isResourceSet(label) ? 'fluxcd.controlplane.io' : 'kustomize.toolkit.fluxcd.io';
 }
+
+/** The kustomization that builds it, where nothing in the input deploys that. Two of them are most often for two clusters. */
+export function overlayOf({ owner }: { readonly owner?: Owner | undefined }): string | undefined {
+  return owner?.tool === 'kustomize' ? owner.label : undefined;
+}

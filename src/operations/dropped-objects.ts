@@ -3,7 +3,7 @@ import { isPutAway } from '../duplicates/apart.ts';
 import { belowAmong } from '../duplicates/below.ts';
 import { deploymentsOf, labelOf } from '../duplicates/deployments.ts';
 import { hasPlainName, homeOf, type Surroundings } from '../duplicates/identity.ts';
-import { isManaged } from '../duplicates/managed.ts';
+import { isManaged, overlayOf } from '../duplicates/managed.ts';
 import type { Manifest, Owner } from '../duplicates/manifest.ts';
 import { identityKey } from '../duplicates/moves.ts';
 import { isOfSet } from '../duplicates/prune.ts';
@@ -77,7 +77,11 @@ export function inSameSync(gone: readonly Manifest[], dropping: readonly Leaving
 /** An ApplicationSet deletes an Application that it no longer makes, also where another set makes one of that name for another cluster. */
 export function droppedBySet(before: Scan, after: Scan): Leaving[] {
   const fileAfter = filesOfSets(before.manifests, after.manifests);
-  const made = new Set(after.manifests.filter(isOfSet).map((one) => `${one.file} ${one.madeBy} ${one.name}`));
+  const made = Map.groupBy(after.manifests.filter(isOfSet), (one) => `${one.file} ${one.madeBy} ${one.name}`);
+  const built = new Set(after.manifests.filter(isSet).map((one) => `${overlayOf(one)} ${labelOf(one)}`));
+  // that another overlay still makes it says nothing of this one
+  const isKeptBy = (was: Manifest, one: Manifest): boolean =>
+    overlayOf(was) === undefined || overlayOf(one) === overlayOf(was) || !built.has(`${overlayOf(was)} ${was.madeBy}`);
   const isOfSame = ofSameSet(before.manifests, after.manifests);
   return before.manifests
     .filter(
@@ -85,10 +89,15 @@ export function droppedBySet(before: Scan, after: Scan): Leaving[] {
     )
     .flatMap((manifest) => {
       const files = fileAfter(manifest);
-      const isMade = files.some((file) => made.has(`${file} ${manifest.madeBy} ${manifest.name}`));
-      return files.length === 0 || isMade
-        ? []
-        : [{ manifest, because: `${manifest.madeBy} of ${files[0]} no longer makes it` }];
+      const isMade = files.some((file) =>
+        made.get(`${file} ${manifest.madeBy} ${manifest.name}`)?.some((one) => isKeptBy(manifest, one)),
+      );
+      if (files.length === 0 || isMade) return [];
+      const isElsewhere = files.some((file) => made.has(`${file} ${manifest.madeBy} ${manifest.name}`));
+      const where = isElsewhere
+        ? ` in ${overlayOf(manifest)}. Another overlay keeps its own: to tell their objects apart, give --root DIR for each`
+        : '';
+      return [{ manifest, because: `${manifest.madeBy} of ${files[0]} no longer makes it${where}` }];
     });
 }
 

@@ -4,7 +4,7 @@ import { ownerOf } from '../duplicates/deployments.ts';
 import type { Duplicate } from '../duplicates/explain.ts';
 import { homeOf, type Surroundings } from '../duplicates/identity.ts';
 import { foldersAround } from '../duplicates/layout.ts';
-import { isManaged } from '../duplicates/managed.ts';
+import { isManaged, overlayOf } from '../duplicates/managed.ts';
 import type { Manifest } from '../duplicates/manifest.ts';
 import { identityKey, keyInCluster, type Move } from '../duplicates/moves.ts';
 import { isOfSet, redirectionOf, type Redirection } from '../duplicates/prune.ts';
@@ -60,8 +60,23 @@ function otherTargetsAmong(kept: readonly Move[], surroundings: Surroundings): R
         one,
         target: applicationTargetOf(one.deploys ?? {}),
       }));
-    return changedDefinitions(targets('before'), targets('after'));
+    return byOverlay(targets('before'), targets('after')).flatMap(([was, is]) => changedDefinitions(was, is));
   });
+}
+
+type Sides = readonly [before: readonly Defined[], after: readonly Defined[]];
+
+/** One set in several overlays makes its Applications once in each. So each overlay is compared with itself. */
+function byOverlay(before: readonly Defined[], after: readonly Defined[]): Sides[] {
+  const keyOf = ({ one }: Defined): string | undefined => (isOfSet(one) ? overlayOf(one) : undefined);
+  const [was, is] = [Map.groupBy(before, keyOf), Map.groupBy(after, keyOf)];
+  const stay = [...was.keys()].filter((key) => key !== undefined && is.has(key));
+  if (stay.length === 0) return [[before, after]];
+  const isOther = (one: Defined): boolean => !stay.includes(keyOf(one));
+  const [gone, added] = [before.filter(isOther), after.filter(isOther)];
+  const own = stay.map((key): Sides => [was.get(key) ?? [], is.get(key) ?? []]);
+  if (added.length === 0) return own;
+  return [...own, gone.length > 0 ? [gone, added] : [after.filter((one) => !isOther(one)), after]];
 }
 
 /** One file may be reached in many ways. Of several Applications of one name, a set makes at most the first (fact 77). */

@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { findingsOf } from './folder.ts';
+import { describe, expect, it } from 'vitest';
+import { changeOf, findingsOf, manifest } from './folder.ts';
 
 const setOf = (value: string, path: string, namespace: string): string =>
   JSON.stringify({
@@ -27,4 +27,36 @@ it.each([
   const files = { 'infra/set.yaml': setOf('db', path, namespace), 'apps/set.yaml': setOf(value, path, namespace) };
   const ofSet = (await findingsOf(files)).filter((one) => one.includes('ApplicationSet'));
   expect(ofSet).toEqual([expect.stringMatching(`^${certainty} ApplicationSet argocd/all`)]);
+});
+
+describe('one set in two overlays', () => {
+  const overlay = (env: string, ...more: object[]) => {
+    const patch = [{ op: 'replace', path: '/spec/template/spec/source/path', value: `apps/${env}` }, ...more];
+    const patches = [{ target: { kind: 'ApplicationSet' }, patch: JSON.stringify(patch) }];
+    return JSON.stringify({ resources: ['../../base'], patches });
+  };
+  const claim = manifest('v1', 'PersistentVolumeClaim', 'data', 'shop');
+  const before = {
+    'base/set.yaml': setOf('db', 'unset', 'shop'),
+    'base/kustomization.yaml': 'resources: [set.yaml]',
+    'overlays/dev/kustomization.yaml': overlay('dev'),
+    'overlays/prod/kustomization.yaml': overlay('prod'),
+    'apps/dev/pvc.yaml': claim,
+    'apps/prod/pvc.yaml': claim,
+  };
+  const withProd = async (text: string) =>
+    (await changeOf(before, { ...before, 'overlays/prod/kustomization.yaml': text })).changes;
+
+  it('an Application that one of them drops is deleted, and not redirected to the other', async () => {
+    const changes = await withProd(overlay('prod', { op: 'remove', path: '/spec/generators/0/list/elements/0' }));
+    expect(changes?.applications).toEqual([]);
+    expect(changes?.pruned.map((one) => one.manifest.name).toSorted()).toEqual(['data', 'db']);
+  });
+
+  it('one that gets the folder of the other is redirected', async () => {
+    const changes = await withProd(overlay('dev'));
+    expect(changes?.applications.map(({ was, is }) => [was, is].map(({ sources }) => sources[0]?.path))).toEqual([
+      ['apps/prod', 'apps/dev'],
+    ]);
+  });
 });
