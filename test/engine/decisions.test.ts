@@ -75,6 +75,12 @@ describe('rollout', () => {
     expect(batch.items.map((one) => one.key)).toEqual(expected);
   });
 
+  it('begins a later batch where an earlier one only waits for it', () => {
+    const items = [{ ...item('a', on('a')), after: ['b'] }, item('b', on('b'))];
+    expect(nextBatch(items, ['a', 'b'], [1, 'rest']).items.map(({ key, ready }) => [key, ready])).toEqual([['b', 1]]);
+    expect(nextBatch(items.slice(0, 1), ['a', 'b'], [1, 'rest']).items).toMatchObject([{ key: 'a', ready: 1 }]);
+  });
+
   it('holds back what waits for another item', () => {
     const items = [
       item('a', on('a')),

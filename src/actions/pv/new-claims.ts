@@ -1,4 +1,5 @@
 import type { ExpectedClaim, OwnVolume, Problem } from '../../inventory/candidate.ts';
+import { isFolder } from '../../inventory/volume-handle.ts';
 import type { Match } from '../../inventory/match.ts';
 import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
@@ -191,7 +192,9 @@ export function oldAndNew(
   const columns = ['claim', 'size', 'OLD volume', ...(hasNewer ? ['NEW volume'] : [])];
   const isCopy = matches.some(({ own }) => own?.cloud && isRestored(own.cloud, when));
   const title = `OLD: from before the incident${isCopy ? ', or made from a snapshot' : ''}`;
-  const since = '. NEW: made since; its data is kept, not used';
+  // a class may name the folder after the claim, so that the old and the new volume are one folder
+  const isShared = matches.some(({ newer }) => isFolder(newer?.pv.driver));
+  const since = `. NEW: made since; its data is kept, not used${isShared ? '. But if both name one folder, that is in use: do not delete it' : ''}`;
   return rows.length === 0 ? [] : [{ title: `${title}${hasNewer ? since : ''}`, columns, rows }];
 }
 

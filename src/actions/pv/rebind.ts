@@ -350,7 +350,9 @@ function itemsOf(
       allOnOwn,
       situation,
     };
-    return rebindItem(match, around) ?? [];
+    const item = rebindItem(match, around);
+    const waitsForOthers = item?.ready === 0 && isOnOwnVolume(match);
+    return waitsForOthers ? { ...item, after: seen.order.filter((other) => other !== name) } : (item ?? []);
   });
 }
 

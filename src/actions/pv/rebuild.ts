@@ -14,7 +14,6 @@ import { counted } from '../../model/counted.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
-import { commandLine } from '../../model/quote.ts';
 import { isOwnCopy, rehearsedText } from '../ebs/own-copies.ts';
 import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
@@ -41,6 +40,7 @@ import {
 } from './living-cluster.ts';
 import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import { isWhole, SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from './wanted-claims.ts';
+import { overLines } from './unblock.ts';
 
 interface Seen {
   readonly survey: Survey;
@@ -294,12 +294,7 @@ function usedAlready(found: readonly Found[], { over }: Seen): Planned | undefin
     return {
       effect: 'blocked',
       because: `${handle ?? ''} of claim ${match.claim.namespace}/${match.claim.name} has a PersistentVolume already: ${pv.name}${of}. Two writers on one disk destroy it`,
-      next: [
-        ...(pv.claim
-          ? [`see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', pv.claim.namespace, pv.claim.name])}`]
-          : []),
-        `once nothing does: give ${pv.name} policy Retain, delete its claim and then its object; the disk stays`,
-      ],
+      next: overLines(pv, match),
       lasting: true,
     };
   }

@@ -168,9 +168,25 @@ function lostClusterLines({ candidates }: Match): string[] {
 
 /** Somebody has taken their `claimRef` off, to make them available again. Those that a person wrote often never had one. */
 function freeLines({ claim, free }: Match): string[] {
+  // a provisioner has found the disks again: the others are those of other members
+  const disk = claim.handles?.get(claim.dumpedOn ?? '');
+  const own = free.find(({ handle }) => disk !== undefined && handle === disk);
+  if (own)
+    return [
+      `${own.name} is free, and on the disk that the manifests give this claim: --choose ${claim.namespace}/${claim.name}=${own.name}`,
+    ];
   return [...new Set([...free.map(({ name }) => name), ...(claim.unpaired ?? [])])]
     .slice(0, 3)
     .map((name) => `if ${name}, which is for no claim, is right: --choose ${claim.namespace}/${claim.name}=${name}`);
+}
+
+/** Another PersistentVolume lies over the disk of a claim. One that is for no claim can serve as it is. */
+export function overLines({ name, claim: user }: PvFacts, { claim }: Pick<Match, 'claim'>): string[] {
+  if (!user) return [`${name} is for no claim. To use it: --choose ${claim.namespace}/${claim.name}=${name}`];
+  return [
+    `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', user.namespace, user.name])}`,
+    `once nothing does: give ${name} policy Retain, delete its claim and then its object; the disk stays`,
+  ];
 }
 
 /** EC2 has said where its disk is. Of any other, the PersistentVolume may name a place that is called otherwise now. */

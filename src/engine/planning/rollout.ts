@@ -9,14 +9,17 @@ export function nextBatch(
   order: readonly string[],
   sizes: readonly (number | 'rest')[] | undefined,
 ): Batch {
-  const left = new Set(open.map((item) => item.key));
+  const left = new Map(open.map((item) => [item.key, item]));
   const all = [...order, ...open.map((item) => item.key).filter((key) => !order.includes(key))];
   let start = 0;
   let index = 0;
   for (const size of sizes ?? []) {
     const end = size === 'rest' ? all.length : Math.min(all.length, start + size);
     const keys = all.slice(start, end);
-    if (keys.some((key) => left.has(key))) return batchOf(index, keys, all.slice(0, start), open);
+    // an item that waits for one of a later batch would keep that batch from ever beginning
+    const later = new Set(all.slice(end).filter((key) => left.has(key)));
+    const isDue = (key: string): boolean => left.has(key) && !left.get(key)?.after?.some((one) => later.has(one));
+    if (keys.some(isDue)) return batchOf(index, keys, all.slice(0, start), open);
     start = end;
     index += 1;
   }

@@ -67,6 +67,17 @@ describe('a volume that a person has chosen', () => {
   const choices = { 'shop/data-kafka-0': 'freed' };
   const freed = rbd({ name: 'freed', claim: undefined, phase: 'Available', policy: 'Delete' });
 
+  it('is the only offer where the manifests give the claim its disk', async () => {
+    const other = rbd({ name: 'another', handle: 'image-1', claim: undefined, phase: 'Available' });
+    const files = [{ path: '/m/pv.json', text: JSON.stringify(rbd({ name: 'dumped', phase: 'Bound' })) }];
+    const still = { objects: [...around, other, freed], files, noCloud: true };
+    for (const action of [pvRebind, pvRebuild] as const) {
+      const said = blockedBecause(await planIn(action, { ...input, manifests: '/m' }, still, { impactAt }));
+      expect(said).toContain('--choose shop/data-kafka-0=freed');
+      expect(said).not.toContain('=another');
+    }
+  });
+
   it('is offered where it is for no claim, then kept, reserved and bound', async () => {
     expect(blockedBecause(await plan([freed]))).toContain('--choose shop/data-kafka-0=freed');
     expect(changesIn(await plan([freed], input, { choices }))).toMatchObject([
