@@ -26,7 +26,7 @@ const CASCADE = /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
 
 export function applicationTargetOf(value: Readonly<Record<string, unknown>>): ApplicationTarget {
   const spec = mapOf(value['spec']);
-  const destination = mapOf(spec['destination']);
+  const destination = withoutBlanks(spec['destination']);
   const automated = mapOf(mapOf(spec['syncPolicy'])['automated']);
   const finalizers = mapOf(value['metadata'])['finalizers'];
   return {
@@ -52,7 +52,17 @@ function plainServer(server: string | undefined): string | undefined {
 export function sourcesOf(spec: unknown): JsonObject[] {
   const { source, sources, sourceHydrator } = mapOf(spec);
   if (isJsonObject(sourceHydrator)) return [mapOf(sourceHydrator['drySource'])];
-  return (Array.isArray(sources) && sources.length > 0 ? sources : [source]).map(mapOf);
+  return (Array.isArray(sources) && sources.length > 0 ? sources : [source]).map((one) => {
+    const { path, helm } = mapOf(one);
+    const said = { ...withoutBlanks(one), ...(isJsonObject(helm) && { helm: withoutBlanks(helm) }) };
+    // without a chart, an empty path is the top of the repository
+    return path === '' && !('chart' in said) ? { ...said, path } : said;
+  });
+}
+
+/** To Argo CD an empty text is a field that is not there, and its UI writes `server: ''` beside a name. */
+function withoutBlanks(fields: unknown): JsonObject {
+  return Object.fromEntries(Object.entries(mapOf(fields)).filter(([, one]) => one !== ''));
 }
 
 function sourceOf(fields: JsonObject): ApplicationSource {

@@ -60,3 +60,30 @@ describe('one set in two overlays', () => {
     ]);
   });
 });
+
+it.each([
+  ['an empty server, for two clusters', { server: '', name: 'us' }, {}, 0],
+  ['an empty server, for one cluster', { server: '', name: 'eu' }, {}, 1],
+  ['an empty chart', { name: 'eu' }, { chart: '' }, 1],
+  ['an empty release name', { name: 'eu' }, { helm: { releaseName: '' } }, 1],
+])('%s is a field that is not there', async (_, destination, source, count) => {
+  const app = (name: string, to: object, from: object): string =>
+    JSON.stringify({
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'Application',
+      metadata: { name, namespace: 'argocd' },
+      spec: {
+        source: { repoURL: 'https://git.example.com/deploy.git', path: 'shop', ...from },
+        destination: { namespace: 'shop', ...to },
+        syncPolicy: { automated: { prune: true } },
+      },
+    });
+  const found = await findingsOf({
+    'apps/a.yaml': app('a', { server: '', name: 'eu' }, {}),
+    'apps/b.yaml': app('b', destination, source),
+    'shop/pvc.yaml': manifest('v1', 'PersistentVolumeClaim', 'data', 'shop'),
+  });
+  expect(found).toEqual(
+    Array.from({ length: count }, () => expect.stringMatching(/^duplicate PersistentVolumeClaim/) as string),
+  );
+});
