@@ -91,7 +91,8 @@ export async function readKustomizations(listing: ManifestListing, from: Manifes
   };
 }
 
-const EMPTY = 'it is empty. kustomize refuses to build it, but Flux prunes all if its path is this folder';
+const EMPTY =
+  'it is empty. kustomize refuses it. But an owner whose path is this folder may prune all that it deployed';
 
 const KUSTOMIZATION_FILES = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 

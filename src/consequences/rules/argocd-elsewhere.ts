@@ -7,7 +7,7 @@ import { claimsElsewhere, isRemote } from './argocd-resources.ts';
 import { templatesOf } from './argocd-templates.ts';
 
 /**
- * Claims of other clusters that Applications may prune which are not there yet. An Application that is made again finds what it deployed before by
+ * Claims on other clusters that a new Application may prune. An Application that is made again finds what it deployed before by
  * its marks. Nothing on this cluster tells of those objects.
  */
 export function throughNewApplications(maker: Thing, view: ClusterView): Thing[] {
