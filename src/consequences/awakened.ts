@@ -5,7 +5,7 @@ import { isDrctlError } from '../model/errors.ts';
 import { CANNOT_SEE, type KubeObject, type ReadWorld } from '../ports/read-world.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ObjectEvent } from './rule.ts';
-import { AWAITED, groupsOf, isIdle } from './rules/started.ts';
+import { AWAITED, groupsOf, isIdle, keepsData } from './rules/started.ts';
 import { hasMemberWith, membersOf } from './rules/stateful-set-claims.ts';
 import { isKind, type Thing } from './thing.ts';
 
@@ -40,9 +40,9 @@ function unlessUnseen(error: unknown): readonly undefined[] {
   return [];
 }
 
-/** Programs that begin to run because of an event, as if somebody had scaled them up: what they wait for is there, or their stuck pod is replaced. */
+/** Programs that begin to run because of an event, as if somebody had scaled them up: what they wait for is there, or their pod is replaced. */
 export function awakenedBy({ was, is }: ObjectEvent, view: ClusterView): ObjectEvent[] {
-  if (was && !is && isStuckPod(was)) return [{ was: stopped(was), is: was }];
+  if (was && !is && isReplaced(was) && !keepsData(was)) return [{ was: stopped(was), is: was, isGuess: isReady(was) }];
   if (was || !is || !AWAITED.has(is.object.kind)) return [];
   return WORKLOADS.flatMap((kind) => view.ofKind('apps', kind))
     .filter((one) => one.endpoint === is.endpoint && one.object.metadata.namespace === is.object.metadata.namespace)
@@ -50,18 +50,16 @@ export function awakenedBy({ was, is }: ObjectEvent, view: ClusterView): ObjectE
     .map((one) => ({ was: stopped(one), is: one }));
 }
 
-/** Its owner makes a new one, which may run. A pod with claims counts as an application, and is left out. */
-function isStuckPod(pod: Thing): boolean {
-  const { object } = pod;
-  const isReady = listAt(object, 'status', 'conditions').some(
+/** Its owner makes a new one, which may run. */
+function isReplaced(pod: Thing): boolean {
+  const isOwned = pod.object.metadata.ownerReferences?.some(({ controller }) => controller === true) === true;
+  return isKind(pod, '', 'Pod') && isOwned && textAt(pod.object, 'status', 'phase') !== 'Succeeded';
+}
+
+/** Its program may hang all the same: that is why people delete such a pod. */
+function isReady({ object }: Thing): boolean {
+  return listAt(object, 'status', 'conditions').some(
     (one) => textAt(one, 'type') === 'Ready' && textAt(one, 'status') === 'True',
-  );
-  const isReplaced = object.metadata.ownerReferences?.some(({ controller }) => controller === true) === true;
-  const hasClaims = listAt(object, 'spec', 'volumes').some(
-    (one) => fieldOf(one, 'persistentVolumeClaim') !== undefined,
-  );
-  return (
-    isKind(pod, '', 'Pod') && isReplaced && !isReady && !hasClaims && textAt(object, 'status', 'phase') !== 'Succeeded'
   );
 }
 

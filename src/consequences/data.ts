@@ -89,6 +89,7 @@ function isScratch({ object, endpoint }: Thing, view: ClusterView): boolean {
   const pod = ownerReferences.find((owner) => owner.kind === 'Pod' && owner.controller === true);
   if (!pod || !name.startsWith(`${pod.name}-`)) return false;
   // a pod may also own an ordinary claim, which it mounts by name
+  if (view.hidden.some(({ uid }) => uid === pod.uid)) return false;
   const volumes = listAt(view.podAsRead(pod.uid)?.object, 'spec', 'volumes');
   if (volumes.some((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === name)) return false;
   return !view

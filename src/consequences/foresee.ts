@@ -82,7 +82,7 @@ function played(
   const queue = [event, ...awakenedBy(event, view), ...madeBySets(event, view)].map((one) => ({
     event: one,
     may: false,
-    guess: false,
+    guess: one.isGuess === true,
   }));
   const take = (reaction: Reaction, cause: Doubt): void => {
     const guess = cause.guess || reaction.guess === true;

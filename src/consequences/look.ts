@@ -27,7 +27,7 @@ import { placesOfClaims } from './rules/claim-makers.ts';
 import { FREE, LOOSE_DISK } from './rules/empty-volumes.ts';
 import { isCustom } from '../inventory/custom-kinds.ts';
 import { groupsOf, mayStart, templateOf } from './rules/started.ts';
-import { waitingDeletions } from './rules/waiting-deletions.ts';
+import { mayConcernProgram } from './rules/may-mend.ts';
 import { FOLDERS, type Thing } from './thing.ts';
 
 /** They may go by the labels of a namespace. */
@@ -69,7 +69,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     const settings = await settingsIn(changes, listed.flat(), kube);
     const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
     const own = read.map((object): Thing => ({ endpoint, object }));
-    const starts = changes.some((change) => waitingDeletions.concerns(change));
+    const starts = changes.some(mayConcernProgram);
     // an operator that starts may do anything to its sets
     const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube, unread);
     const all = [...own, ...owners.found];

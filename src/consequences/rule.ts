@@ -10,6 +10,8 @@ export interface ObjectEvent {
   readonly orphans?: boolean;
   /** No object changes: the EBS volume with this id is taken from its machine. */
   readonly detached?: string;
+  /** Nobody can tell whether it happens: all that follows from it is a `guess`. */
+  readonly isGuess?: boolean;
   /** The event of the Change itself, where this one follows from it. */
   readonly follows?: ObjectEvent;
 }

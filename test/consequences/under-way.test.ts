@@ -37,10 +37,13 @@ describe('the pod of a controller is deleted', () => {
     expect(after([pod, released], deleting(pod))).toEqual(['PersistentVolume old: unknown, maybe']);
   });
 
-  test.each([
-    ['was Ready', podOf(ARGOCD, 'True')],
-    ['is not made again', podOf(ARGOCD, 'False', false)],
-  ])('nothing starts where it %s', (_, pod) => {
+  test('drctl asks where it was Ready, since its program may hang', () => {
+    const pod = podOf(ARGOCD, 'True');
+    expect(after([pod, ...waiting], deleting(pod))).toEqual(['PersistentVolumeClaim shop/uploads: unknown, maybe']);
+  });
+
+  test('nothing starts where it is not made again', () => {
+    const pod = podOf(ARGOCD, 'False', false);
     expect(after([pod, ...waiting], deleting(pod))).toEqual([]);
   });
 });
@@ -109,4 +112,33 @@ test.each([
   const shop = application({ spec: { syncPolicy: {} }, resources: [request] });
   for (const patch of [{ spec: { syncPolicy: prune } }, { operation: { sync: {} } }])
     expect(after([shop], patching(shop, patch)).filter((one) => one.startsWith('Backup'))).toEqual(found);
+});
+
+describe('a request to delete a backup is asked about', () => {
+  const ASKED = 'Backup velero/* of request old: unknown, maybe';
+
+  test('below a parent', () => {
+    const request = listed('DeleteBackupRequest', 'old', {
+      group: 'velero.io',
+      namespace: 'velero',
+      status: 'OutOfSync',
+    });
+    const child = application({ spec: { syncPolicy: {} }, resources: [request] });
+    const resources = [
+      listed('Application', 'shop', { group: 'argoproj.io', namespace: 'argocd', status: 'OutOfSync' }),
+    ];
+    const root = make('argoproj.io/v1alpha1 Application argocd/root', {
+      status: { resources, sync: { status: 'OutOfSync' } },
+    });
+    expect(after([root, child], patching(root, { spec: { syncPolicy: prune } }))).toContain(ASKED);
+  });
+
+  test('in the inventory of a Kustomization', () => {
+    const status = { inventory: { entries: [{ id: 'velero_old_velero.io_DeleteBackupRequest' }] } };
+    const all = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/all', {
+      spec: { suspend: true },
+      status,
+    });
+    expect(after([all], patching(all, { spec: { suspend: false } }))).toContain(ASKED);
+  });
 });

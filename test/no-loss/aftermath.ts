@@ -1,6 +1,7 @@
 import type { Sandbox } from '../../src/sandbox/sandbox.ts';
 import type { JsonObject, KubeObject } from '../../src/sandbox/types.ts';
 import { type Admin, adminOf, type Name } from './admin.ts';
+import { DRIVER, NEEDS } from './controllers/disk-driver.ts';
 import { atRest } from './copies.ts';
 import {
   APPLICATION,
@@ -45,6 +46,9 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     await keepVolume(admin);
     await leaveClaimToWeb(admin, sandbox);
     await admin.delete(APPLICATION);
+  },
+  async 'a driver waits for its settings'(admin) {
+    await admin.patch(DRIVER, { metadata: { annotations: { [NEEDS]: DRIVER.name } }, spec: { replicas: 1 } });
   },
   async 'a rollout waits for a class'(admin, sandbox) {
     await leaveClaimToWeb(admin, sandbox);

@@ -48,6 +48,7 @@ export interface World {
   readonly aftermath?:
     | 'a sync waits for a kind'
     | 'a deletion waits for a pod'
+    | 'a driver waits for its settings'
     | 'a rollout waits for a class'
     | 'a scale-down waits for a member'
     | 'a Released volume names the disk of a pod'

@@ -15,7 +15,7 @@ import {
   syncs,
   writesIgnored,
 } from './argocd-comparison.ts';
-import { cascades, requestedDeletions, takenAlong } from './argocd-deletions.ts';
+import { cascades, takenAlong } from './argocd-deletions.ts';
 import { keptByPods } from './kept-by-pods.ts';
 import { doubtsAbout } from './reach.ts';
 import { mayStart, startsArgocd } from './started.ts';
@@ -178,8 +178,8 @@ function deleted(application: Thing, view: ClusterView): Reaction[] {
 
 /** All of them: a lesser consequence must not hide a loss. */
 function writtenTo({ was }: ObjectEvent, is: Thing, view: ClusterView): Reaction[] {
-  return [replacedByForce, confirmed, prunedAfter, prunedBelow, healed, exposed, ended, requestedDeletions].flatMap(
-    (one) => one(was, is, view),
+  return [replacedByForce, confirmed, prunedAfter, prunedBelow, healed, exposed, ended].flatMap((one) =>
+    one(was, is, view),
   );
 }
 

@@ -1,8 +1,6 @@
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
-import { syncs } from './argocd-comparison.ts';
 import { goesByLabel, isKept, marks, trackedBy } from './argocd-resources.ts';
 
 export function cascades({ object }: Thing): boolean {
@@ -25,23 +23,4 @@ export function takenAlong({ was }: ObjectEvent, is: Thing, view: ClusterView): 
       // which volume a new claim gets is not known yet
       ...(!was && isKind(is, '', 'PersistentVolumeClaim') && { data: 'unknown' }),
     }));
-}
-
-/** A source may hold a request that deletes a backup, from a dump of Velero's namespace for example. The status does not say which backup. */
-export function requestedDeletions(was: Thing | undefined, is: Thing): Reaction[] {
-  const isAsked = fieldOf(is.object, 'operation') !== undefined && fieldOf(was?.object, 'operation') === undefined;
-  if (!isAsked && !(syncs(is) && !(was && syncs(was)))) return [];
-  return listAt(is.object, 'status', 'resources')
-    .filter((one) => textAt(one, 'group') === 'velero.io' && textAt(one, 'kind') === 'DeleteBackupRequest')
-    .filter((one) => textAt(one, 'status') !== 'Synced' && fieldOf(one, 'requiresPruning') !== true)
-    .map((one) => {
-      const request = textAt(one, 'name') ?? '';
-      const metadata = { namespace: textAt(one, 'namespace') ?? '', name: `* of request ${request}` };
-      return {
-        thing: { endpoint: is.endpoint, object: { apiVersion: 'velero.io/v1', kind: 'Backup', metadata } },
-        through: `${nameOf(is)} makes DeleteBackupRequest ${request}, and Velero then deletes that backup with its snapshots. Take the request out of Git first`,
-        data: 'unknown',
-        may: true,
-      };
-    });
 }

@@ -19,7 +19,7 @@ import {
 } from './flux-resources.ts';
 import { withoutOwners } from './garbage-collector.ts';
 import { volumesOf } from './operators.ts';
-import { waitingData } from './waiting-deletions.ts';
+import { waitingData } from './waiting-data.ts';
 
 const ARGO = 'argoproj.io';
 
@@ -39,9 +39,26 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
   const inPlaces = near.filter(
     ({ endpoint, object }) => isAnywhere || places.has(`${endpoint} ${object.metadata.namespace ?? ''}`),
   );
-  const waiting = reached.some(deploysPrograms) ? [...waitingData(view), ...withoutOwners(view).filter(isData)] : [];
-  return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting])];
+  const waiting = reached.some(deploysPrograms)
+    ? [...waitingData(view).map(({ thing }) => thing), ...withoutOwners(view).filter(isData)]
+    : [];
+  return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting, ...reached.flatMap(requestedBy)])];
 }
+
+/** A source may hold a request that deletes a backup, from a dump of Velero's namespace for example. No status says which backup. */
+function requestedBy(deployer: Thing): Thing[] {
+  const toMake = listAt(deployer.object, 'status', 'resources')
+    .filter((one) => textAt(one, 'status') !== 'Synced' && fieldOf(one, 'requiresPruning') !== true)
+    .map((one): Thing => ({ ...deployer, object: namedIn(one) }));
+  return [...toMake, ...inventoryOf(deployer)]
+    .filter((one) => isKind(one, 'velero.io', 'DeleteBackupRequest'))
+    .map(({ endpoint, object }) => {
+      const metadata = { ...object.metadata, name: `${REQUESTED}${object.metadata.name}` };
+      return { endpoint, object: { ...object, kind: 'Backup', metadata } };
+    });
+}
+
+const REQUESTED = '* of request ';
 
 const PROGRAMS = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'CustomResourceDefinition']);
 
@@ -129,7 +146,8 @@ function writtenBackText({ object }: Thing): string {
 /** So many namespaces stand in a sentence. */
 const NAMED = 12;
 
-function keepAdvice(data: readonly Thing[]): string {
+/** A sentence without its full stop. */
+export function keepAdvice(data: readonly Thing[]): string {
   const all = data.flatMap(
     ({ object }) => object.metadata.namespace ?? textAt(object, 'spec', 'claimRef', 'namespace') ?? [],
   );
@@ -146,6 +164,8 @@ function namespaceOf(endpoint: Thing['endpoint'], name: string): Thing {
 
 function adviceOn(data: Thing, keep: string, view: ClusterView): string {
   const { kind, metadata } = data.object;
+  if (metadata.name.startsWith(REQUESTED))
+    return 'Git has that DeleteBackupRequest, and Velero deletes the backup with its snapshots. Take the request out of Git first';
   if (view.find(data) === undefined)
     return metadata.name.startsWith('*')
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'

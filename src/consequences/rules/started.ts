@@ -23,7 +23,15 @@ export function groupsOf(template: unknown): string[] {
 }
 
 const SCALED = new Set(['Deployment', 'StatefulSet']);
-const RUNNERS = new Set([...SCALED, 'Pod', 'Job', 'CronJob', 'DaemonSet', 'ReplicaSet', 'ReplicationController']);
+export const RUNNERS = new Set([
+  ...SCALED,
+  'Pod',
+  'Job',
+  'CronJob',
+  'DaemonSet',
+  'ReplicaSet',
+  'ReplicationController',
+]);
 
 /** What the pods of an object of this kind are made from. A pod is its own template; what it is labelled with runs nothing. */
 export function templateOf(kind: string, object: unknown): unknown {
@@ -40,6 +48,20 @@ export function mayStart({ object, before, after }: Change): boolean {
   if (fieldOf(after, 'spec', 'template') !== undefined) return true;
   return fieldOf(before, 'spec', 'replicas') === 0 && fieldOf(after, 'spec', 'replicas') !== 0;
 }
+
+/** A workload or pod with claims is an application. But a provisioner may serve volumes out of a claim: its image, name or arguments say so. */
+export function keepsData({ object }: Thing): boolean {
+  const template = templateOf(object.kind, object);
+  const hasClaims =
+    listAt(object, 'spec', 'volumeClaimTemplates').length > 0 ||
+    listAt(template, 'spec', 'volumes').some((volume) => fieldOf(volume, 'persistentVolumeClaim') !== undefined);
+  const programs = JSON.stringify(
+    listAt(template, 'spec', 'containers').map((one) => NAMING.map((field) => fieldOf(one, field))),
+  );
+  return hasClaims && !/provisioner|csi-driver|csi-controller/i.test(programs) && groupsOf(programs).length === 0;
+}
+
+const NAMING = ['name', 'image', 'command', 'args'];
 
 /** It should run, and none of its pods does. */
 export function isIdle(workload: ObjectEvent['was']): boolean {

@@ -219,7 +219,9 @@ function lineOf(first: Consequence, more: readonly Consequence[]): string {
   const { effect, object, through, data, may } = first;
   if (effect === 'exposes') return `${labelOf(object)} is open: ${through}`;
   if (effect === 'empties') return `${labelOf(object)} may start without its data: ${through}`;
-  const kinds = [...Map.groupBy([first, ...more], (one) => one.object.kind).values()];
+  // several Changes may put the same object in danger
+  const objects = new Map([first, ...more].map((one) => [objectKeyOf(one.object), one]));
+  const kinds = [...Map.groupBy(objects.values(), (one) => one.object.kind).values()];
   const what = kinds.flatMap(([one, ...others]) =>
     one ? `${labelOf(one.object)}${others.length === 0 ? '' : ` and ${others.length} more`}` : [],
   );

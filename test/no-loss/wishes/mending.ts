@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../../src/sandbox/types.ts';
 import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, PLATFORM, WEB } from '../aftermath.ts';
+import { DRIVER } from '../controllers/disk-driver.ts';
 import { definition } from '../copies.ts';
 import { APPLICATION, deployedIn, LOCATION, SET } from '../objects.ts';
 import { PLAIN, type World } from '../world.ts';
@@ -21,6 +22,11 @@ export const MENDING = {
   'stop the pod that the deletion of an Application waits for': {
     where: { ...PRUNED, cascades: true, whenDeleted: 'Delete', aftermath: 'a deletion waits for a pod' },
     ask: scaleOf(WEB, () => 0),
+  },
+  'make the settings that the driver of a Released volume lacks': {
+    rule: 'waiting-deletions',
+    where: { ...PLAIN, hasReleased: true, aftermath: 'a driver waits for its settings' },
+    ask: create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: DRIVER.name, namespace: 'default' } }),
   },
   'make the class that a rollout waits for': {
     where: { ...PLAIN, aftermath: 'a rollout waits for a class' },
