@@ -6,7 +6,7 @@ import { holdsKind } from './backup-scope.ts';
 import { backupTable } from './backup-table.ts';
 import type { CopiedDisks, CopiedFiles, SnapshotsLeft } from './copied-disks.ts';
 import { noBackup } from './no-backup.ts';
-import { snapshotsGone } from './snapshots-gone.ts';
+import { missingSnapshotsText, snapshotsGone } from './snapshots-gone.ts';
 import { concerns, type BackupFacts, type LocationFacts, type ScheduleFacts } from './survey.ts';
 
 export interface Wanted {
@@ -48,6 +48,8 @@ export interface Chosen {
   readonly other?: BackupFacts;
   /** What stands against it, all of it. */
   readonly guards: readonly { readonly guard: Guard; readonly because: string; readonly next: readonly string[] }[];
+  /** What a person should know of it, and which does not stop the restore. */
+  readonly warning?: string | undefined;
   readonly evidence: Evidence;
 }
 
@@ -119,6 +121,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
       ...(gone.length > 0 ? gone : noCopySeen(backup, earlier, wanted)),
       ...replacedIn(backup, earlier, wanted),
     ],
+    warning: missingSnapshotsText(backup, wanted),
     evidence,
   };
 }

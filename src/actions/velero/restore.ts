@@ -298,7 +298,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: [restoreItem(given, name, because, situation)],
     because,
-    ...mindOf(chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
+    ...mindOf(chosen.warning, chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
     ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',
     evidence: [chosen.evidence],
   };

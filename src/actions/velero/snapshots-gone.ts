@@ -56,3 +56,13 @@ function fewerThanTaken(
     ],
   };
 }
+
+/** A warning, also where each expected claim has its snapshot: the backup may have claims that the step does not expect. */
+export function missingSnapshotsText(
+  { name, snapshots = 0 }: BackupFacts,
+  { volumes, left }: Copies,
+): string | undefined {
+  const there = left?.get(name) ?? snapshots;
+  if (volumes !== 'restore-data' || there >= snapshots) return undefined;
+  return `EC2 has only ${there} of the ${snapshots} snapshots of this backup. A claim whose snapshot is gone does not get its data back`;
+}

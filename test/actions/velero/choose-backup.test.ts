@@ -182,6 +182,7 @@ test.each<[string, number, string[], string[]]>([
   const disks = new Map([['only', new Map(there === 0 ? [] : [['data-0', 'vol-1']])]]);
   const wanted = { namespace: 'shop', impactAt: IMPACT, volumes: 'restore-data' as const, disks, claims };
   const only = backup('only', '11', { copies: 3, snapshots: 3 });
-  const { guards } = chooseBackup([only], { ...wanted, left: new Map([['only', there]]) }, 0);
+  const { guards, warning = '' } = chooseBackup([only], { ...wanted, left: new Map([['only', there]]) }, 0);
+  expect(warning.includes(`only ${there} of the 3 snapshots`)).toBe(there < 3);
   expect(guards.map(({ guard }) => guard.name)).toEqual(names);
 });
