@@ -25,7 +25,7 @@ it.each([
 ])(
   'the resource tells the class of its own claims, and of no others (%#)',
   (operator, resource, claim, storageClass) => {
-    expect(operator.storageOf?.(resource, claim)).toEqual({ accessModes: ['ReadWriteOnce'], storageClass });
-    expect(operator.storageOf?.(resource, 'uploads')).toBeUndefined();
+    expect(operator.storageOf?.(resource, claim, [])).toEqual({ accessModes: ['ReadWriteOnce'], storageClass });
+    expect(operator.storageOf?.(resource, 'uploads', [])).toBeUndefined();
   },
 );

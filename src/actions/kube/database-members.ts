@@ -1,5 +1,5 @@
-import type { ClaimFacts } from '../../inventory/claim.ts';
-import { operatorOf, surplusOf } from '../../inventory/operators/index.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { emptyMembersText, surplusOf } from '../../inventory/operators/members.ts';
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -12,17 +12,26 @@ interface Misfit {
 }
 
 /** Why a new database would not start on the right ones of its claims. Undefined where its members and its claims fit each other. */
-export function misfitOf(database: KubeObject, claims: readonly ClaimFacts[]): Misfit | undefined {
-  return tooManyClaims(database, claims) ?? emptyFirstMember(database, claims);
+export function misfitOf(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): Misfit | undefined {
+  return (
+    tooManyClaims(database, claims, beside) ??
+    emptyFirstMember(database, claims) ??
+    emptyAmongFirst(database, claims, beside)
+  );
 }
 
 /** A disk of a member that was removed long ago looks like any other. So does that of the last primary. */
-function tooManyClaims(database: KubeObject, claims: readonly ClaimFacts[]): Misfit | undefined {
+function tooManyClaims(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): Misfit | undefined {
   const { namespace = '' } = database.metadata;
-  const surplus = surplusOf(
-    database,
-    claims.map(({ name }) => name),
-  );
+  const surplus = surplusOf(database, claims, beside);
   if (surplus.length === 0) return undefined;
   return {
     because: `its manifest does not have a member for each of the claims ${surplus.join(', ')}. It may start without the one that has the newest data`,
@@ -38,10 +47,9 @@ function tooManyClaims(database: KubeObject, claims: readonly ClaimFacts[]): Mis
 }
 
 /** Patroni's record of the leader goes with the database. A member that starts first without data begins a new one, which the others cannot join. */
-function emptyFirstMember(database: KubeObject, claims: readonly ClaimFacts[]): Misfit | undefined {
+function emptyFirstMember(database: KubeObject, names: readonly string[]): Misfit | undefined {
   const { allClaimsOf, turnOf } = operatorOf(database) ?? {};
   const { namespace = '' } = database.metadata;
-  const names = claims.map(({ name }) => name);
   const first = allClaimsOf?.(database).find((claim) => turnOf?.(database, claim) === 0);
   if (first === undefined || names.length === 0 || names.includes(first)) return undefined;
   return {
@@ -51,6 +59,23 @@ function emptyFirstMember(database: KubeObject, claims: readonly ClaimFacts[]): 
       'copy that disk: aws ec2 create-snapshot --volume-id VOLUME',
       `then give the copy to the first member: --choose ${namespace}/${first}=SNAPSHOT`,
       `if it is to begin empty: ${leaveOutLine(database, names)}`,
+    ],
+  };
+}
+
+/** Where all members start together, Patroni lets the first one that asks begin the database, also one without data (patroni: `Ha.bootstrap`). */
+function emptyAmongFirst(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): Misfit | undefined {
+  const because = operatorOf(database)?.turnOf && emptyMembersText(database, claims, beside);
+  if (because === undefined) return undefined;
+  return {
+    because,
+    next: [
+      `look for the other disks: drctl volumes --namespace ${database.metadata.namespace ?? ''}`,
+      'if they are gone, keep only the members with data in its manifest, and add the others once it runs: --accept-definition --because "…"',
     ],
   };
 }

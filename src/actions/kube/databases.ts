@@ -42,21 +42,13 @@ export async function unreadyDatabases(
       const marks = live.namespace === object.metadata.namespace && operator.marksOf(object, live.name);
       return marks && !isLeftOut(live, marks) ? [{ live, marks }] : [];
     });
+    const names = own.map(({ live }) => live.name);
     const found =
       notBound({ operator, claims: own }) ??
       notMarked({ operator, claims: own }) ??
-      misfitOf(
-        object,
-        own.map(({ live }) => live),
-      ) ??
+      misfitOf(object, names, beside) ??
       noPrimary(own, operator.adoption) ??
-      (own.length > 0
-        ? operator.byHand?.(
-            object,
-            own.map(({ live }) => live.name),
-            beside,
-          )
-        : undefined);
+      (own.length > 0 ? operator.byHand?.(object, names, beside) : undefined);
     return found ? [{ database: key, ...found }] : [];
   });
 }

@@ -14,7 +14,8 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
+import { untriedText } from '../../inventory/operators/index.ts';
+import { emptyMembersText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isProvisioned, isRestored, isYounger } from '../../inventory/new-volumes.ts';
@@ -92,6 +93,7 @@ interface Seen {
   readonly isDescribed: boolean;
   /** Of the manifests, those that an operator runs. */
   readonly databases: readonly KubeObject[];
+  readonly manifests: readonly KubeObject[];
   /** Names of those that are there. */
   readonly running: readonly string[];
   readonly workloads: Workloads;
@@ -182,6 +184,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     isDescribed: objects.some((object) => namespaceOf(object) === given.namespace),
     all,
     databases,
+    manifests: objects,
     running: isAdopted ? await runningIn(given.namespace, world.kube(endpoint)) : [],
     workloads: { ...workloads, refused },
     snapshots: ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids }),
@@ -258,7 +261,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const minds = [
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
-    ...seen.databases.map((one) => operatorOf(one)?.warningOf?.(one, left)),
+    ...seen.databases.map((one) => emptyMembersText(one, left, seen.manifests)),
     untriedText(seen.databases),
     unnamed,
   ].filter((one) => one !== undefined);

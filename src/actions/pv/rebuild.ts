@@ -64,6 +64,7 @@ interface Seen {
   readonly classes: readonly ClassFacts[];
   /** Of the manifests, those that an operator runs. */
   readonly databases: readonly KubeObject[];
+  readonly manifests: readonly KubeObject[];
   /** Names of all PersistentVolumes that are there. */
   readonly taken: readonly string[];
   /** Those on a disk that the manifests have a PersistentVolume for. */
@@ -132,6 +133,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     movedAway: movedAwayIn(dumped, given.namespace),
     now: targetTime(world),
     databases,
+    manifests: objects,
     classes,
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
@@ -341,7 +343,7 @@ function askWhich({ claim }: Match, names: readonly string[], { dumped }: Seen):
 function manifestOf(
   { claim, live }: Match,
   { disk, dump }: Bare,
-  { classes, databases, earlier }: Seen,
+  { classes, databases, manifests, earlier }: Seen,
   taken: ReadonlySet<string>,
 ) {
   if (dump) return keptOf(dump, claim);
@@ -349,7 +351,9 @@ function manifestOf(
   // one that never had a volume says only what somebody has written since
   const { accessModes, volumeMode, storageClass } = live?.phase === 'Pending' ? {} : (live ?? {});
   const described = {
-    ...databases.map((one) => operatorOf(one)?.storageOf?.(one, claim.name)).find((one) => one !== undefined),
+    ...databases
+      .map((one) => operatorOf(one)?.storageOf?.(one, claim.name, manifests))
+      .find((one) => one !== undefined),
     ...claim,
     ...(!claim.accessModes && accessModes && { accessModes }),
     ...(claim.volumeMode === undefined && volumeMode !== undefined && { volumeMode }),

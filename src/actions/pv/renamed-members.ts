@@ -1,5 +1,6 @@
 import type { Match } from '../../inventory/match.ts';
-import { operatorOf, surplusOf } from '../../inventory/operators/index.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { surplusOf } from '../../inventory/operators/members.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';

@@ -1,7 +1,8 @@
 import type { KubeObject } from '../../ports/read-world.ts';
-import { fieldOf, listAt, textAt, textsAt } from '../fields.ts';
+import { fieldOf, listAt, textAt } from '../fields.ts';
 import type { ClaimMarks } from '../persistent-volume.ts';
 import type { Operator, Storage } from './operator.ts';
+import { storageIn } from './storage.ts';
 
 /**
  * Takes over claims only while its Cluster is new, by their labels; without them it begins an empty database, on an old volume too
@@ -59,12 +60,7 @@ function storageOf(cluster: KubeObject, claim: string): Storage | undefined {
     PG_TABLESPACE: fieldOf(tablespace, 'storage'),
   }[labels['cnpg.io/pvcRole'] ?? ''];
   if (storage === undefined) return undefined;
-  const modes = textsAt(storage, 'pvcTemplate', 'accessModes');
-  const storageClass = textAt(storage, 'storageClass') ?? textAt(storage, 'pvcTemplate', 'storageClassName');
-  return {
-    accessModes: modes.length > 0 ? modes : ['ReadWriteOnce'],
-    ...(storageClass !== undefined && { storageClass }),
-  };
+  return storageIn(fieldOf(storage, 'pvcTemplate'), textAt(storage, 'storageClass'));
 }
 
 function claimsOf(cluster: KubeObject, member: string): string[] {

@@ -1,7 +1,8 @@
 import type { KubeObject } from '../../ports/read-world.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../fields.ts';
 import type { ClaimMarks } from '../persistent-volume.ts';
-import type { Operator } from './operator.ts';
+import type { MemberGroup, Operator, Storage } from './operator.ts';
+import { storageIn } from './storage.ts';
 
 const PREFIX = 'postgres-operator.crunchydata.com';
 
@@ -17,8 +18,8 @@ export const crunchy: Operator = {
   pause: { field: 'paused', value: true },
   marksOf,
   siblingsOf,
-  tooManyOf,
-  warningOf,
+  groupsOf,
+  storageOf,
   // each instance has a StatefulSet of its own, and all start together
   turnOf: (cluster, claim) => (claim.endsWith('-pgdata') && marksOf(cluster, claim) ? 0 : undefined),
   placementOf: (cluster, claim) =>
@@ -42,22 +43,27 @@ function siblingsOf(cluster: KubeObject, claim: string): string[] {
 }
 
 /** The operator takes one claim for each replica of an instance set. It does not look at their data. */
-function tooManyOf(cluster: KubeObject, claims: readonly string[]): string[] {
-  const data = claims.filter((claim) => claim.endsWith('-pgdata'));
-  const bySet = Map.groupBy(data, (claim) => setOf(cluster, claim));
-  return [...bySet].flatMap(([set, own]) => (own.length > (numberAt(set, 'replicas') ?? 1) ? own : []));
+function groupsOf(cluster: KubeObject, claims: readonly string[]): MemberGroup[] {
+  return listAt(cluster, 'spec', 'instances').map((set) => ({
+    name: `instance set ${textAt(set, 'name') ?? '00'}`,
+    wanted: numberAt(set, 'replicas') ?? 1,
+    members: claims.filter((one) => one.endsWith('-pgdata') && setOf(cluster, one) === set).map((one) => [one]),
+  }));
 }
 
-/** All members start together, and Patroni lets the first one that asks begin the database, also one without data (patroni: `Ha.bootstrap`). */
-function warningOf(cluster: KubeObject, claims: readonly string[]): string | undefined {
-  const kept = claims.filter((claim) => claim.endsWith('-pgdata') && marksOf(cluster, claim)).length;
-  const wanted = listAt(cluster, 'spec', 'instances').reduce(
-    (sum: number, set) => sum + (numberAt(set, 'replicas') ?? 1),
-    0,
-  );
-  return kept === 0 || kept >= wanted
-    ? undefined
-    : `PostgresCluster ${cluster.metadata.name} wants ${wanted} members, and has data for ${kept}. A member without data may begin an empty database before the others. Lower the replicas in its manifest until it runs`;
+function storageOf(cluster: KubeObject, claim: string): Storage | undefined {
+  const label = (key: string): string | undefined => marksOf(cluster, claim)?.labels?.[`${PREFIX}/${key}`];
+  const named = (all: readonly unknown[], key: string): unknown =>
+    all.find((one) => textAt(one, 'name') === label(key));
+  const set = setOf(cluster, claim);
+  const repository = named(listAt(cluster, 'spec', 'backups', 'pgbackrest', 'repos'), 'pgbackrest-repo');
+  const spec = {
+    pgdata: fieldOf(set, 'dataVolumeClaimSpec'),
+    pgwal: fieldOf(set, 'walVolumeClaimSpec'),
+    tablespace: fieldOf(named(listAt(set, 'tablespaceVolumes'), 'data'), 'dataVolumeClaimSpec'),
+    repository: fieldOf(repository, 'volume', 'volumeClaimSpec'),
+  }[label('role') ?? 'repository'];
+  return spec === undefined ? undefined : storageIn(spec);
 }
 
 /** Its backups: `<cluster>-repo1`. */

@@ -1,6 +1,7 @@
 import type { KubeObject } from '../../ports/read-world.ts';
-import { fieldOf, listAt, numberAt, textAt, textsAt } from '../fields.ts';
+import { fieldOf, listAt, numberAt, textAt } from '../fields.ts';
 import type { Operator, Storage } from './operator.ts';
+import { storageIn } from './storage.ts';
 import { byName, numbered } from './by-name.ts';
 
 /**
@@ -36,12 +37,5 @@ function storageOf(database: KubeObject, claim: string): Storage | undefined {
   const set = nodeSetOf(database, claim);
   if (set === undefined) return undefined;
   const template = listAt(set, 'volumeClaimTemplates').find((one) => textAt(one, 'metadata', 'name') === DATA);
-  const [modes, storageClass] = [
-    textsAt(template, 'spec', 'accessModes'),
-    textAt(template, 'spec', 'storageClassName'),
-  ];
-  return {
-    accessModes: modes.length > 0 ? modes : ['ReadWriteOnce'],
-    ...(storageClass !== undefined && { storageClass }),
-  };
+  return storageIn(fieldOf(template, 'spec'));
 }

@@ -28,10 +28,3 @@ export function untriedText(databases: readonly Pick<KubeObject, 'apiVersion' | 
 export function namesPrimary(name: string, value: string, databases: readonly KubeObject[]): boolean {
   return databases.some((one) => one.metadata.name === name && operatorOf(one)?.marksOf(one, value) !== undefined);
 }
-
-/** Of these claims of a database, those for which its resource has no member, or among which its operator would pick. */
-export function surplusOf(database: KubeObject, claims: readonly string[]): readonly string[] {
-  const { tooManyOf, allClaimsOf } = operatorOf(database) ?? {};
-  const wanted = allClaimsOf?.(database) ?? [];
-  return tooManyOf?.(database, claims) ?? (wanted.length === 0 ? [] : claims.filter((one) => !wanted.includes(one)));
-}

@@ -24,17 +24,15 @@ export interface Operator {
   readonly allClaimsOf?: (database: KubeObject) => readonly string[];
   /** The other claims that the member with this claim needs. Absent: `adoption` tells them, or there are none. */
   readonly siblingsOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => readonly string[];
-  /** Of these claims, those among which the operator would pick, because it has fewer members. Absent: `allClaimsOf` tells, or nothing. */
-  readonly tooManyOf?: (database: KubeObject, claims: readonly string[]) => readonly string[];
+  /** Its members by instance set or node pool, with those of `claims` that have their data. Absent: `allClaimsOf` tells, or nothing. */
+  readonly groupsOf?: (database: KubeObject, claims: readonly string[], beside: readonly KubeObject[]) => MemberGroup[];
   /**
    * The place of this claim's member in the order of starting, from 0. Undefined: the claim has no data of a member.
    * Only for operators where the member that starts first can become the leader.
    */
   readonly turnOf?: (database: KubeObject, claim: string) => number | undefined;
-  /** What a person should know before the database is made over these claims. One text without a last full stop. */
-  readonly warningOf?: (database: KubeObject, claims: readonly string[]) => string | undefined;
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */
-  readonly storageOf?: (database: KubeObject, claim: string) => Storage | undefined;
+  readonly storageOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => Storage | undefined;
   /** Where the pod that mounts this claim may run: `nodeSelector` and `affinity`, as in the spec of a pod. `beside` are the other manifests. */
   readonly placementOf: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => unknown;
   /** Why only a person can make this database over its old volumes, and how. Absent, or undefined: drctl can. */
@@ -45,6 +43,15 @@ export interface Operator {
   ) => { readonly because: string; readonly next: readonly string[] } | undefined;
   /** Absent: it finds its claims at any time, and the members find out themselves who has the newest data. */
   readonly adoption?: Adoption;
+}
+
+/** Members of which the manifest tells the number, and not the names. */
+export interface MemberGroup {
+  /** `instance set a`, `pool main`. */
+  readonly name: string;
+  readonly wanted: number;
+  /** For each member that has data, its claims. */
+  readonly members: readonly (readonly string[])[];
 }
 
 export type Storage = Pick<ExpectedClaim, 'accessModes' | 'storageClass'>;

@@ -1,7 +1,8 @@
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../fields.ts';
-import type { Operator } from './operator.ts';
+import type { MemberGroup, Operator, Storage } from './operator.ts';
+import { storageIn } from './storage.ts';
 import { byName, numbered } from './by-name.ts';
 
 /**
@@ -14,8 +15,9 @@ export const strimzi: Operator = {
   kind: 'Kafka',
   resource: 'kafkas',
   marksOf: byName((name) => String.raw`data-(?:\d+-)?${name}-.+-`),
-  siblingsOf: (kafka, claim, beside) => [...volumesBeside(kafka, claim, beside), ...zooKeeperClaims(kafka)],
-  tooManyOf,
+  siblingsOf: (kafka, claim, beside) => [...volumesBeside(kafka, claim, beside).keys(), ...zooKeeperClaims(kafka)],
+  groupsOf,
+  storageOf,
   placementOf,
   byHand,
 };
@@ -38,15 +40,32 @@ function placementOf(kafka: KubeObject, claim: string, beside: readonly KubeObje
   return fieldOf(pool, 'template', 'pod') ?? fieldOf(shared, 'template', 'pod');
 }
 
-/** The claims that the manifests give the node of this claim. Those of `jbod` storage have the id of their volume in the name, and others have not. */
-function volumesBeside(kafka: KubeObject, claim: string, beside: readonly KubeObject[]): string[] {
+/** The volumes that the manifests give the node of this claim, by the names of their claims. */
+function volumesBeside(kafka: KubeObject, claim: string, beside: readonly KubeObject[]): Map<string, unknown> {
   const { name } = kafka.metadata;
   const { pool, shared } = partsOf(kafka, claim, beside);
-  const storage = fieldOf(pool ?? shared, 'storage');
-  const starts = isKept(storage)
-    ? ['data']
-    : listAt(storage, 'volumes').flatMap((one) => (isKept(one) ? `data-${numberAt(one, 'id') ?? 0}` : []));
-  return nodeIdsOf(name, [claim]).flatMap(([own, [id = 0]]) => starts.map((start) => `${start}-${name}-${own}-${id}`));
+  const kept = keptVolumes(pool ?? shared);
+  return new Map(
+    nodeIdsOf(name, [claim]).flatMap(([own, [id = 0]]) =>
+      kept.map(([start, volume]) => [`${start}-${name}-${own}-${id}`, volume] as const),
+    ),
+  );
+}
+
+/** Claims of `jbod` storage have the id of their volume in the name, and others have not. */
+function keptVolumes(nodes: unknown): [start: string, volume: unknown][] {
+  const storage = fieldOf(nodes, 'storage');
+  if (isKept(storage)) return [['data', storage]];
+  return listAt(storage, 'volumes')
+    .filter(isKept)
+    .map((one) => [`data-${numberAt(one, 'id') ?? 0}`, one]);
+}
+
+/** Older versions let `overrides` give single brokers another class. */
+function storageOf(kafka: KubeObject, claim: string, beside: readonly KubeObject[]): Storage | undefined {
+  const volume = volumesBeside(kafka, claim, beside).get(claim);
+  const own = listAt(volume, 'overrides').find((one) => claim.endsWith(`-${numberAt(one, 'broker') ?? ''}`));
+  return volume === undefined ? undefined : storageIn({}, textAt(own, 'class') ?? textAt(volume, 'class'));
 }
 
 function isKept(storage: unknown): boolean {
@@ -62,17 +81,19 @@ function poolsOf({ metadata: { name, namespace } }: KubeObject, beside: readonly
   );
 }
 
-/** Controllers keep the list of topics. Brokers may delete partitions that are not on it. */
+/** Controllers keep the list of topics, and a majority of them elects the leader. Brokers may delete partitions that are not on its list. */
 function emptyControllers(
   kafka: KubeObject,
   claims: readonly string[],
   beside: readonly KubeObject[],
 ): string | undefined {
-  const withClaims = nodeIdsOf(kafka.metadata.name, claims).map(([pool]) => pool);
-  const names = poolsOf(kafka, beside).flatMap(({ metadata, spec }) =>
-    textsAt(spec, 'roles').includes('controller') ? metadata.name : [],
-  );
-  return names.some((name) => withClaims.includes(name)) ? undefined : names[0];
+  const ids = new Map(nodeIdsOf(kafka.metadata.name, claims));
+  const pools = poolsOf(kafka, beside).filter(({ spec }) => textsAt(spec, 'roles').includes('controller'));
+  const wanted = pools.reduce((sum, { spec }) => sum + (numberAt(spec, 'replicas') ?? 1), 0);
+  const kept = pools.flatMap(({ metadata }) => ids.get(metadata.name) ?? []).length;
+  if (kept * 2 >= wanted) return undefined;
+  const which = kept === 0 ? 'its' : `${wanted - kept} of its ${wanted}`;
+  return `${which} controllers, pool ${pools.map(({ metadata }) => metadata.name).join(' and ')}, have no claim`;
 }
 
 /** An empty ZooKeeper makes a new cluster id, which the old volumes of the brokers refuse. */
@@ -83,14 +104,35 @@ function zooKeeperClaims(kafka: KubeObject): string[] {
     : [];
 }
 
-/** Without pools, brokers are numbered from 0. With pools, `spec.kafka.replicas` is ignored. */
-function tooManyOf(kafka: KubeObject, claims: readonly string[]): string[] {
+/** Empty where the Kafka has pools and the manifests have none: a person makes them. With pools, `spec.kafka.replicas` is ignored. */
+function groupsOf(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): MemberGroup[] {
   const { name, annotations = {} } = kafka.metadata;
-  const replicas = numberAt(kafka, 'spec', 'kafka', 'replicas');
-  if (replicas === undefined || annotations['strimzi.io/node-pools'] === 'enabled') return [];
-  return claims.filter((claim) =>
-    nodeIdsOf(name, [claim]).some(([pool, [id = 0]]) => pool === 'kafka' && id >= replicas),
-  );
+  const specs = new Map(poolsOf(kafka, beside).map(({ metadata, spec }): [string, unknown] => [metadata.name, spec]));
+  const brokers = fieldOf(kafka, 'spec', 'kafka');
+  const hasNoPools = specs.size === 0 && annotations['strimzi.io/node-pools'] !== 'enabled';
+  if (hasNoPools && numberAt(brokers, 'replicas') !== undefined) specs.set('kafka', brokers);
+  if (specs.size === 0) return [];
+  const ids = new Map(nodeIdsOf(name, claims));
+  // the claims of a Kafka or StatefulSet `main-eu` look like those of a pool of `main`
+  const others = beside.flatMap(({ kind, metadata }) => (['Kafka', 'StatefulSet'].includes(kind) ? metadata.name : []));
+  const isAnothers = (pool: string): boolean =>
+    others.some((one) => one.length > name.length && `${name}-${pool}-`.startsWith(`${one}-`));
+  const unknown = [...ids.keys()].filter((pool) => !specs.has(pool) && pool !== 'zookeeper' && !isAnothers(pool));
+  return [...specs.keys(), ...unknown].flatMap((pool) => {
+    const spec = specs.get(pool);
+    const keepsNothing = fieldOf(spec, 'storage') !== undefined && keptVolumes(spec).length === 0;
+    const wanted = keepsNothing ? 0 : (numberAt(spec, 'replicas') ?? 0);
+    const membersOf = (fits: boolean): string[][] =>
+      (ids.get(pool) ?? [])
+        // without pools, brokers are numbered from 0
+        .filter((id) => (!hasNoPools || id < wanted) === fits)
+        .map((id) => claims.filter((claim) => claim.replace(/^data-(?:\d+-)?/, '') === `${name}-${pool}-${id}`));
+    const group = hasNoPools ? 'spec.kafka' : `pool ${pool}`;
+    return [
+      { name: group, wanted, members: membersOf(true) },
+      { name: group, wanted: 0, members: membersOf(false) },
+    ];
+  });
 }
 
 /** With ZooKeeper the cluster id is on the volumes of that, and the operator reads it there. */
@@ -104,7 +146,7 @@ function byHand(
   const empty = emptyControllers(kafka, claims, beside);
   if (empty !== undefined)
     return {
-      because: `its controllers, pool ${empty}, have no claim. Empty controllers know no topic, and the brokers may then DELETE their partitions`,
+      because: `${empty}. Empty controllers know no topic, and the brokers may then DELETE their partitions`,
       next: [
         `look for their disks: drctl volumes --namespace ${namespace}`,
         'if the pool had another name, correct its manifest: --accept-definition --because "…"',

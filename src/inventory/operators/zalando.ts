@@ -1,5 +1,6 @@
 import { fieldOf, numberAt, textAt } from '../fields.ts';
 import type { Operator } from './operator.ts';
+import { storageIn } from './storage.ts';
 import { byName, numbered } from './by-name.ts';
 
 const marksOf = byName((name) => `pgdata-${name}-`);
@@ -23,13 +24,6 @@ export const zalando: Operator = {
   // its `pod_management_policy` is `ordered_ready` by default
   turnOf: (database, claim) => marksOf(database, claim) && Number(claim.split('-').at(-1)),
   placementOf: (database) => ({ affinity: { nodeAffinity: fieldOf(database, 'spec', 'nodeAffinity') } }),
-  storageOf(database, claim) {
-    const storageClass = textAt(database, 'spec', 'volume', 'storageClass');
-    return (
-      marksOf(database, claim) && {
-        accessModes: ['ReadWriteOnce'],
-        ...(storageClass !== undefined && { storageClass }),
-      }
-    );
-  },
+  storageOf: (database, claim) =>
+    marksOf(database, claim) && storageIn({}, textAt(database, 'spec', 'volume', 'storageClass')),
 };

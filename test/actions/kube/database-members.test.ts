@@ -3,6 +3,7 @@ import { unreadyDatabases } from '../../../src/actions/kube/databases.ts';
 import { expectedClaimsOf } from '../../../src/actions/pv/expected-claims.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { operatorOf } from '../../../src/inventory/operators/index.ts';
+import { emptyMembersText } from '../../../src/inventory/operators/members.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -22,7 +23,12 @@ const elastic = (name: string, count: number) =>
 const ES = 'elasticsearch-data-db-es';
 
 /** Each claim is Bound and has the labels of the operator, unless `labels` says others. */
-async function unready(database: KubeObject, claims: readonly string[], labels: Record<string, object> = {}) {
+async function unready(
+  database: KubeObject,
+  claims: readonly string[],
+  labels: Record<string, object> = {},
+  beside: KubeObject[] = [],
+) {
   const objects = claims.map((name) => ({
     ...resource(
       'v1 PersistentVolumeClaim',
@@ -32,7 +38,11 @@ async function unready(database: KubeObject, claims: readonly string[], labels: 
     ),
     status: { phase: 'Bound' },
   }));
-  const [found] = await unreadyDatabases([{ key: 'db', object: database }], stillWorld({ objects }).kube('cluster'));
+  const [found] = await unreadyDatabases(
+    [{ key: 'db', object: database }],
+    stillWorld({ objects }).kube('cluster'),
+    beside,
+  );
   return found;
 }
 
@@ -161,4 +171,63 @@ it('nobody is told to start a Kafka whose controllers have no claim', () => {
     operatorOf(kafka)?.byHand?.(kafka, claims, [pool('main', 'broker'), pool('ctl', 'controller')]);
   expect(told('data-db-main-0')?.because).toContain('pool ctl, have no claim');
   expect(told('data-db-main-0', 'data-db-ctl-1')?.because).toContain('a new cluster id');
+});
+
+it.each([
+  [crunchy({ name: 'a', replicas: 2 }), '1 of 2 members of instance set a'],
+  [crunchy({ name: 'a' }, { name: 'b' }), '0 of 1 members of instance set b'],
+])('Crunchy is not made while a member without data would start (%#)', async (database, text) => {
+  expect((await unready(database, ['db-a-aaaa-pgdata']))?.because).toContain(text);
+  expect(await unready(database, [])).toBeUndefined();
+});
+
+const ONE = { type: 'persistent-claim', class: 'fast' };
+const mainPool = (spec: JsonObject) =>
+  resource(`${KAFKA}NodePool`, { replicas: 1, storage: ONE, ...spec }, 'main', { 'strimzi.io/cluster': 'db' });
+
+it.each([
+  ['fewer nodes', {}, ['data-db-main-0', 'data-db-main-7'], 'claims data-db-main-0, data-db-main-7'],
+  ['another name', {}, ['data-db-old-0'], 'claims data-db-old-0'],
+  ['no storage any more', { storage: { type: 'ephemeral' } }, ['data-db-main-0'], 'claims data-db-main-0'],
+  ['most controllers empty', { replicas: 3, roles: ['controller'] }, ['data-db-main-0'], '2 of its 3 controllers'],
+  ['one controller empty', { replicas: 3, roles: ['controller'] }, ['data-db-main-0', 'data-db-main-2'], 'cluster id'],
+  ['two volumes of one node', { storage }, ['data-0-db-main-7', 'data-2-db-main-7'], 'cluster id'],
+  ['a neighbour of a longer name', {}, ['data-db-main-0', 'data-db-eu-main-0', 'data-db-ui-0'], 'cluster id'],
+])('a pool with %s', async (_, spec, claims, text) => {
+  const beside = [mainPool(spec), resource(KAFKA, {}, 'db-eu'), resource('apps/v1 StatefulSet', {}, 'db-ui')];
+  expect((await unready(resource(KAFKA, {}), claims, {}, beside))?.because).toContain(text);
+});
+
+it('nodes of a pool without a volume are counted', () => {
+  const told = (replicas: number) =>
+    emptyMembersText(resource(KAFKA, {}), ['data-db-main-4'], [mainPool({ replicas })]);
+  expect(told(3)).toBe('Kafka db has data for 1 of 3 members of pool main. The others start EMPTY');
+  expect(told(1)).toBeUndefined();
+});
+
+const ofClass = (storageClassName: string) => ({ storageClassName });
+const WITH_CLASSES = resource('postgres-operator.crunchydata.com/v1 PostgresCluster', {
+  instances: [
+    {
+      name: 'a',
+      dataVolumeClaimSpec: ofClass('data'),
+      walVolumeClaimSpec: ofClass('log'),
+      tablespaceVolumes: [{ name: 'big', dataVolumeClaimSpec: ofClass('cold') }],
+    },
+  ],
+  backups: { pgbackrest: { repos: [{ name: 'repo1', volume: { volumeClaimSpec: ofClass('cheap') } }] } },
+});
+
+it.each([
+  ['db-a-aaaa-pgdata', 'data', WITH_CLASSES],
+  ['db-a-aaaa-pgwal', 'log', WITH_CLASSES],
+  ['db-a-aaaa-big-tablespace', 'cold', WITH_CLASSES],
+  ['db-repo1', 'cheap', WITH_CLASSES],
+  ['uploads', undefined, WITH_CLASSES],
+  ['data-db-main-11', 'fast', resource(KAFKA, {})],
+  ['data-db-main-1', 'zone-b', resource(KAFKA, {})],
+  ['data-0-db-main-1', undefined, resource(KAFKA, {})],
+])('the manifest of its database says that %s is of class %s', (claim, expected, database) => {
+  const pool = mainPool({ storage: { ...ONE, overrides: [{ broker: 1, class: 'zone-b' }] } });
+  expect(operatorOf(database)?.storageOf?.(database, claim, [pool])?.storageClass).toBe(expected);
 });

@@ -1,0 +1,34 @@
+import type { KubeObject } from '../../ports/read-world.ts';
+import { operatorOf } from './index.ts';
+
+/** Of these claims of a database, those for which its resource has no member, or among which its operator would pick. */
+export function surplusOf(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[] = [],
+): string[] {
+  const { groupsOf, allClaimsOf } = operatorOf(database) ?? {};
+  if (groupsOf)
+    return groupsOf(database, claims, beside).flatMap(({ wanted, members }) =>
+      members.length > wanted ? members.flat() : [],
+    );
+  const wanted = allClaimsOf?.(database) ?? [];
+  return wanted.length === 0 ? [] : claims.filter((one) => !wanted.includes(one));
+}
+
+/** Which members would start empty beside others that have data: a text without a last full stop. Undefined where none would. */
+export function emptyMembersText(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): string | undefined {
+  const { groupsOf, turnOf } = operatorOf(database) ?? {};
+  const groups = groupsOf?.(database, claims, beside) ?? [];
+  const short = groups.filter(({ wanted, members }) => members.length < wanted);
+  if (short.length === 0 || groups.every(({ members }) => members.length === 0)) return undefined;
+  const counts = short.map(({ name, wanted, members }) => `${members.length} of ${wanted} members of ${name}`);
+  const then = turnOf
+    ? 'A member without data may begin an empty database before the others'
+    : 'The others start EMPTY';
+  return `${database.kind} ${database.metadata.name} has data for ${counts.join(', and ')}. ${then}`;
+}
