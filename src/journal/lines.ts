@@ -80,6 +80,7 @@ const EVENT_TYPES: Record<JournalEvent['type'], true> = {
   'changes.ended': true,
   'checks.ended': true,
   'step.ended': true,
+  'step.noticed': true,
   'step.regressed': true,
 };
 

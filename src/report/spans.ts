@@ -58,6 +58,7 @@ function follow({ event }: JournalLine, open: Set<string>, flying: Set<string>):
     case 'step.began':
     case 'checks.ended':
     case 'step.ended':
+    case 'step.noticed':
     case 'step.regressed':
       return false;
   }

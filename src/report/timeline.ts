@@ -110,6 +110,8 @@ function textOf(event: JournalEvent, memory: Memory): string {
       )}`;
     case 'step.ended':
       return `${event.end}${reason(event.because)}`;
+    case 'step.noticed':
+      return `noticed${reason(event.because)}`;
     case 'step.regressed':
       return `has Changes again${reason(event.because)}`;
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DrctlError } from '../../src/model/errors.ts';
+import { reportMarkdown } from '../../src/report/markdown.ts';
 import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
 import { IDENTITY, ToySendError } from './world/toy-world.ts';
@@ -16,6 +17,16 @@ describe('a hold', () => {
     expect(await bench.run()).toMatchObject({ exit: 'done' });
     expect(bench.host.questions).toEqual(['run:confirm', 'b:confirm']);
     expect(bench.world.boxes.get('freeze')?.fields).toEqual({ first: 'unfrozen' });
+  });
+
+  it('beside which somebody acts: the report tells it once, over all resumes', async () => {
+    const bench = held();
+    await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
+    bench.world.set('visitor', {});
+    await bench.resume({ script: answers({ 'b:confirm': 'nobody' }) });
+    expect(await bench.resume({ script: answers({}) })).toMatchObject({ exit: 'done' });
+    const report = reportMarkdown({ run: 'run-1', lines: bench.place.runs.get('run-1')?.lines ?? [] });
+    expect(report.match(/noticed: a visitor was here/g)).toHaveLength(1);
   });
 
   it('whose condition was false is none, also after a resume: nobody is asked to establish what was never wanted', async () => {

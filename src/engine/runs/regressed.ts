@@ -22,7 +22,7 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const { step } = instance;
     if (step.until !== undefined || actionOf(context.planning.catalogue, step.uses).kind === 'once') continue;
     const look = await lookAt(instance, env, context.planning);
-    tellNews(look.found, instance.id, context);
+    await tellNews(look.found, instance.id, context);
     const planned = plannedStepOf(look, context.planning);
     // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     // Before any data is back, a person's choice may also give work to a step that had none, and that cannot do it.

@@ -33,7 +33,7 @@ async function keepOne(instance: Instance, context: RunContext, broken: () => vo
       continue;
     }
     patience.restore();
-    tellNews(look.found, instance.id, context);
+    await tellNews(look.found, instance.id, context);
     if (look.found.effect === 'satisfied') {
       if (restoring) context.host.tell({ code: 'hold.restored', level: 'info', step: instance.id, data: {} });
       return;

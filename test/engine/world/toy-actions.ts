@@ -96,7 +96,8 @@ function planSet(
         afterYes: items,
       }),
     };
-  return items.length === 0 ? { effect: 'satisfied', because: 'all set' } : { effect: 'changes', items };
+  const news = seen.some(({ metadata }) => metadata.name === 'visitor') && { news: ['a visitor was here'] };
+  return items.length === 0 ? { effect: 'satisfied', because: 'all set', ...news } : { effect: 'changes', items };
 }
 
 function itemsOf(
