@@ -18,6 +18,7 @@ import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
+import { isOfOnePod } from '../inventory/work-claims.ts';
 import { endangeredFindings } from './endangered.ts';
 import { diskOf, type Scratch } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
@@ -26,6 +27,7 @@ import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { restartedFindings } from './restarted-deployers.ts';
+import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
 import {
@@ -49,6 +51,7 @@ export const prove: Prover = async (recovered, world) => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
         ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
+        ...(place.isNamedOnly ? [] : await underWayFindings(place.namespace, world.kube(place.endpoint))),
         ...(await workloadsIn(place, said, world)),
       ];
       return there.length > 0
@@ -245,9 +248,10 @@ function boundByHand(
 }
 
 /** The volume of such a claim lives and ends with its pod, whose name the claim begins with. */
-function scratchOf({ metadata }: KubeObject): Scratch | undefined {
+function scratchOf(claim: KubeObject): Scratch | undefined {
+  const { metadata } = claim;
   const pod = metadata.ownerReferences?.find(({ kind }) => kind === 'Pod')?.name;
-  return pod === undefined ? undefined : { pod, end: metadata.name.slice(pod.length) };
+  return pod === undefined || !isOfOnePod(claim) ? undefined : { pod, end: metadata.name.slice(pod.length) };
 }
 
 async function disksOf(ids: readonly string[], { cloud }: ReadWorld): Promise<readonly CloudVolume[] | undefined> {
