@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { isJsonObject } from '../../model/json.ts';
 import { counted } from '../../model/counted.ts';
@@ -195,7 +196,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: wanted,
     because: `still off: ${counted(wanted.length, 'object')} of Argo CD${stoppedFor(marks, situation)}`,
-    ...mindOf(seen.mind),
+    ...mindOf(seen.mind, setByOthers(applications)),
     ...withoutComparison(applications),
     evidence,
   };
@@ -211,6 +212,18 @@ function withoutComparison(applications: readonly ApplicationFacts[]): { readonl
   return {
     ifAtOnce: `an undo does not have Argo CD compare ${names} with Git first, so nobody knows what the next sync deletes. Run end-protection instead`,
   };
+}
+
+/** The step removes drctl's note, which is the only place with the old settings. */
+function setByOthers(applications: readonly ApplicationFacts[]): string | undefined {
+  const before = ({ frozen = '' }: ApplicationFacts) => noteOf(frozen).automated;
+  const [first, ...more] = applications.filter(
+    (one) => isOursAlone(one) && one.automated && before(one) && !isDeepStrictEqual(one.automated, before(one)),
+  );
+  return (
+    first &&
+    `somebody has set the auto-sync of Application ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} since the freeze, and drctl leaves it so. ${first.name} had ${JSON.stringify(before(first))}, and has ${JSON.stringify(first.automated)}`
+  );
 }
 
 /** Nobody can tell any more whether drctl did that: its note may have been removed. */

@@ -19,7 +19,8 @@ export function alreadyThere(
       because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: this step has brought nothing back`,
       next: [
         'if what is on it is right, leave this step out',
-        `if the data of a backup is wanted: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
+        'if other members have lost their claims, on EBS: abort this run, and start the runbook namespace-deleted',
+        `if it is to go back to a backup: keep the volume (pv/retain), stop its pods, and delete the claim. Then name the backup when you resume: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
       ],
     };
   if (inTheWay.length === 0)

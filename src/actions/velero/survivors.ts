@@ -142,7 +142,7 @@ export function withoutDisks(
 export function survived(
   survivors: readonly PvFacts[],
   evidence: Evidence,
-  { impactAt }: Pick<Situation, 'impactAt'>,
+  { impactAt, backup }: Pick<Situation, 'impactAt' | 'backup'>,
 ): Planned {
   const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
   const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
@@ -155,6 +155,7 @@ export function survived(
             ...(old.some(({ phase }) => phase !== 'Bound')
               ? ['point the claims back at them (pv/rebind): no backup has what was written since']
               : []),
+            ...backToLines(backup, old),
             'for claims whose volume is gone: give this step a selector that takes only those',
             'for single members of a StatefulSet on EBS: abort this run, and start the runbook namespace-deleted, which restores them from snapshots',
           ],
@@ -170,6 +171,16 @@ export function survived(
           ],
         };
   return { effect: 'blocked', ...said, evidence: [evidence] };
+}
+
+/** The data on an old volume may be damaged. Only a person who has named a backup is told how to leave it. */
+function backToLines(backup: string | undefined, old: readonly PvFacts[]): string[] {
+  const names = old.flatMap(({ name, phase }) => (phase === 'Bound' ? [] : name));
+  if (backup === undefined || names.length === 0) return [];
+  const save = `kubectl get pv ${names.join(' ')} -o yaml > ${names[0] ?? ''}.yaml`;
+  return [
+    `to go back to backup ${backup} all the same, keep the disks, save their objects, and remove these: ${retainLine(...names)} && ${save} && kubectl delete pv ${names.join(' ')}`,
+  ];
 }
 
 const GONE: ReadonlySet<string> = new Set(['deleting', 'deleted']);

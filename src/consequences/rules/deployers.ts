@@ -67,9 +67,11 @@ export const deployers: ConsequenceRule = {
       (one) => (isData(one) || !view.find(one)) && !(own.has(one.object) && dataOf(one, view) === 'kept'),
     );
     const pruned = isKind(is, 'velero.io', 'Restore') && !was ? prunedAfterRestore(is, view) : [];
-    const scaled = reach.length > 0 && isKind(is, ARGO, 'Application') ? scaledBySync(is, view) : [];
+    const scaled = reach.length > 0 && isKind(is, ARGO, 'Application') ? scaledBySync(is, gitText(is), view) : [];
     const why = `${nameOf(is)} may let it be deleted${reasonText(is, waiting)}`;
-    return [...doubtsAbout(data, why, view), ...pruned, ...scaled];
+    // of two doubts about one claim, the first one is shown
+    const asked = scaled.filter((one) => one.data === 'unknown');
+    return [...asked, ...doubtsAbout(data, why, view), ...pruned, ...scaled.filter((one) => !asked.includes(one))];
   },
 };
 

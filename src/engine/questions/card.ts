@@ -89,6 +89,9 @@ function reversibleOf(changes: readonly Change[], command?: string): string {
   const back = changes.filter((change) => hasWayBack(change)).length;
   if (back === 0) return 'Not by drctl';
   const what = back === changes.length ? 'this step' : `only ${back} of its ${changes.length} changes`;
-  const text = `You can undo ${what}, but not what follows from later steps`;
+  const deletes = changes.some(({ consequences = [] }) => consequences.some(({ effect }) => effect === 'deletes'));
+  const text = deletes
+    ? `What is deleted stays deleted, also if you undo ${what}`
+    : `You can undo ${what}, but not what follows from it`;
   return command === undefined ? text : `${text}. Pause the run (Ctrl-C), and type: ${command}`;
 }

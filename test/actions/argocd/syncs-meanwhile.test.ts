@@ -34,3 +34,16 @@ it.each(['shop', 'by-hand'])('is silent about a sync of %s before the freeze, an
 it('does not take the freeze of another run for the start of its own', async () => {
   expect(await newsAfter('by-hand', 'pipeline', SINCE, 'run-2')).toEqual([]);
 });
+
+it('the unfreeze tells the old settings where somebody has set others', async () => {
+  const hub = new Hub(app('shop', { automated: { prune: true } }));
+  await hub.carryOut('freeze', ALL, of('home', {}, true));
+  const told = async () => JSON.stringify(await hub.plan('unfreeze', ALL, of('home', {}, true)));
+  expect(await told()).not.toContain('somebody has set');
+  hub.objects = hub.objects.map((one) =>
+    one.metadata.name === 'shop'
+      ? { ...one, spec: { ...(one['spec'] as object), syncPolicy: { automated: {} } } }
+      : one,
+  );
+  expect(await told()).toMatch(/shop had .*prune.*, and has \{\}/);
+});

@@ -148,3 +148,10 @@ it.each([
   const facts = { ...pvFactsOf(pvObject({ phase: 'Bound' })), createdAt };
   expect(blockedBecause(survived([facts], { title: 'Backups', columns: [], rows: [] }, { impactAt }))).toContain(said);
 });
+
+it('only a person who has named a backup is told how to leave a volume that survives', () => {
+  const told = (more: object) =>
+    JSON.stringify(survived([pvFactsOf(pvObject())], { title: '', columns: [], rows: [] }, { impactAt, ...more }));
+  expect(told({})).not.toContain('delete pv');
+  expect(told({ backup: 'nightly' })).toMatch(/Retain.* > pv-0.yaml && kubectl delete pv pv-0/);
+});
