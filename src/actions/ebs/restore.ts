@@ -46,6 +46,8 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
+import { untriedText } from '../../inventory/operators/index.ts';
+import { blockedByMixedAges, mixedAgesText } from './mixed-ages.ts';
 import { blockedByStaleLeader } from './stale-leader.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
@@ -207,7 +209,9 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear);
-  const stale = blockedByStaleLeader(found, oldDisksIn(seen.survey, situation), seen.objects);
+  const old = oldDisksIn(seen.survey, situation);
+  const stale =
+    blockedByStaleLeader(found, old, seen.objects) ?? blockedByMixedAges(found, [...old.keys()], seen.objects);
   if (stale) return stale;
   const { nodes, volumes } = seen.survey;
   const kept = disksIn(
@@ -226,8 +230,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const unsaid = [
     ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
+    ...mixedAgesText(found, [...old.keys()], seen.objects),
     ...guessed,
     ...unencryptedText(found, seen.classes),
+    ...[untriedText(seen.objects) ?? []].flat(),
   ]
     .map((text) => `. ${text}`)
     .join('');

@@ -1,5 +1,5 @@
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { emptyMembersText, surplusOf } from '../../inventory/operators/members.ts';
+import { emptyMembersText, siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -18,10 +18,32 @@ export function misfitOf(
   beside: readonly KubeObject[],
 ): Misfit | undefined {
   return (
+    partOfMember(database, claims, beside) ??
     tooManyClaims(database, claims, beside) ??
     emptyFirstMember(database, claims) ??
     emptyAmongFirst(database, claims, beside)
   );
+}
+
+/** A person has given up the log or a tablespace of a member. That member could still become the leader. */
+function partOfMember(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): Misfit | undefined {
+  if (!operatorOf(database)?.turnOf) return undefined;
+  for (const claim of claims) {
+    const lacking = siblingsOf(database, claim, beside).find((one) => !claims.includes(one));
+    if (lacking === undefined) continue;
+    return {
+      because: `the member with claim ${claim} lacks ${lacking}. It may become the leader with only a part of the data`,
+      next: [
+        `if another member is whole, leave this one out; its disk stays: ${leaveOutLine(database, [claim])}`,
+        'if it is to start without that volume, take the volume out of its manifest until it runs: --accept-definition --because "…"',
+      ],
+    };
+  }
+  return undefined;
 }
 
 /** A disk of a member that was removed long ago looks like any other. So does that of the last primary. */
@@ -34,10 +56,10 @@ function tooManyClaims(
   const surplus = surplusOf(database, claims, beside);
   if (surplus.length === 0) return undefined;
   return {
-    because: `its manifest does not have a member for each of the claims ${surplus.join(', ')}. It may start without the one that has the newest data`,
+    because: `its manifest does not have a place for each of the claims ${surplus.join(', ')}. It may start without the one that has the newest data`,
     next: [
       `see the age of each disk: drctl volumes --namespace ${namespace}`,
-      'if it had more members, or other names for them, correct its manifest: --accept-definition --because "…"',
+      'if it had more members or volumes, or other names for them, correct its manifest: --accept-definition --because "…"',
       ...surplus.map(
         (claim) =>
           `if ${claim} is of no member any more, leave it out; its disk stays: ${leaveOutLine(database, [claim])}`,

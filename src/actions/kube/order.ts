@@ -22,6 +22,8 @@ const WORKLOADS = [
   'Job',
   'CronJob',
   'HorizontalPodAutoscaler',
+  // Strimzi may delete a topic whose KafkaTopic is not there yet
+  'Kafka',
 ];
 const TRAFFIC = [
   'Ingress',

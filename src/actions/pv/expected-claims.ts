@@ -3,6 +3,7 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
+import { siblingsOf } from '../../inventory/operators/members.ts';
 import type { Operator } from '../../inventory/operators/operator.ts';
 import { definedOf, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { ordinalsOf } from '../../inventory/workloads.ts';
@@ -80,12 +81,8 @@ function withSiblings(
   operator: Operator | undefined,
   beside: readonly KubeObject[],
 ): string[] {
-  const { adoption } = operator ?? {};
   const own = names.filter((name) => operator?.marksOf(database, name));
-  const siblings = own.flatMap(
-    (name) =>
-      adoption?.claimsOf(database, adoption.memberOf(name)) ?? operator?.siblingsOf?.(database, name, beside) ?? [],
-  );
+  const siblings = own.flatMap((name) => siblingsOf(database, name, beside));
   // a member without a volume would start empty, and nobody would have said so
   const members = own.length === 0 ? [] : (operator?.allClaimsOf?.(database) ?? []);
   return [...new Set([...own, ...siblings, ...members])].toSorted();

@@ -15,7 +15,7 @@ import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { untriedText } from '../../inventory/operators/index.ts';
-import { emptyMembersText } from '../../inventory/operators/members.ts';
+import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isProvisioned, isRestored, isYounger } from '../../inventory/new-volumes.ts';
@@ -256,12 +256,13 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       ...(unnamed !== undefined && { mind: unnamed }),
       ...gone,
     };
-  const newer = matches.filter((match) => match.newer).length;
+  const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));
+  const newer = renewed.length;
   const off = matches.filter((match) => !isOnOwnVolume(match)).length;
   const minds = [
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
-    ...seen.databases.map((one) => emptyMembersText(one, left, seen.manifests)),
+    ...seen.databases.flatMap((one) => [emptyMembersText(one, left, seen.manifests), madeEarlyText(one, renewed)]),
     untriedText(seen.databases),
     unnamed,
   ].filter((one) => one !== undefined);

@@ -155,6 +155,7 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
     return [
       snapshotsOf(namespace),
       `if you know its disk, or a snapshot that has no tags: --choose ${namespace}/${name}=ID`,
+      'if its disk is not of Amazon EBS, put a PersistentVolume for it among the manifests of namespace-deleted or cluster-lost',
     ];
   return [
     'if its disk was of Amazon EBS, give the target a region: drctl target add --help',

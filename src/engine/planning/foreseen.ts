@@ -186,7 +186,7 @@ export function unknownText(changes: readonly Change[]): string {
   });
   const [first, ...more] = consequenceLines(unknown);
   if (first === undefined) return '';
-  return `${first}${more.length > 0 ? ` (and ${counted(more.length, 'more thing')})` : ''}. `;
+  return `${first.replace(/^(?=(?:may )?also )/, 'this ')}${more.length > 0 ? ` (and ${counted(more.length, 'more thing')})` : ''}. `;
 }
 
 /** Whether everything that would follow now was shown with what was approved. */

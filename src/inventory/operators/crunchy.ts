@@ -17,24 +17,60 @@ export const crunchy: Operator = {
   resource: 'postgresclusters',
   pause: { field: 'paused', value: true },
   marksOf,
+  // the operator makes such a claim if it is missing, and starts its member first
+  allClaimsOf: (cluster) => [...migratedOf(cluster).keys()].filter((claim) => isData(cluster, claim)),
   siblingsOf,
   groupsOf,
   storageOf,
   // each instance has a StatefulSet of its own, and all start together
-  turnOf: (cluster, claim) => (claim.endsWith('-pgdata') && marksOf(cluster, claim) ? 0 : undefined),
+  turnOf: (cluster, claim) => (isData(cluster, claim) ? 0 : undefined),
+  harmOfOlder: (cluster, [older, newer]) =>
+    siblingsOf(cluster, newer).includes(older) || siblingsOf(cluster, older).includes(newer)
+      ? 'Both are of one member, whose data would then not fit together. If another member is whole, first lower the replicas in the manifest: drctl then asks which member to leave out'
+      : undefined,
   placementOf: (cluster, claim) =>
     setOf(cluster, claim) ?? fieldOf(cluster, 'spec', 'backups', 'pgbackrest', 'repoHost'),
 };
 
+const MIGRATED = { pgdata: 'pgDataVolume', pgwal: 'pgWALVolume', repository: 'pgBackRestVolume' };
+
+/**
+ * A claim from before a migration keeps its name. The operator labels it itself, and gives it to the first instance set or repository
+ * (`configureExistingPVCs`).
+ */
+function migratedOf(cluster: KubeObject): Map<string, string> {
+  const volumes = fieldOf(cluster, 'spec', 'dataSource', 'volumes');
+  return new Map(
+    Object.entries(MIGRATED).flatMap(([role, field]) => {
+      const claim = textAt(volumes, field, 'pvcName');
+      return claim === undefined ? [] : [[claim, role] as const];
+    }),
+  );
+}
+
+/** `pgdata`, `pgwal`, `tablespace` or `repository`. */
+function roleOf(cluster: KubeObject, claim: string): string | undefined {
+  const marks = marksOf(cluster, claim);
+  return migratedOf(cluster).get(claim) ?? (marks && (marks.labels?.[`${PREFIX}/role`] ?? 'repository'));
+}
+
+function isData(cluster: KubeObject, claim: string): boolean {
+  return roleOf(cluster, claim) === 'pgdata';
+}
+
 /** The entry of `spec.instances` whose member has this claim. */
 function setOf(cluster: KubeObject, claim: string): unknown {
+  if (migratedOf(cluster).get(claim)?.startsWith('pg')) return listAt(cluster, 'spec', 'instances')[0];
   const set = marksOf(cluster, claim)?.labels?.[`${PREFIX}/instance-set`];
   return listAt(cluster, 'spec', 'instances').find((one) => (textAt(one, 'name') ?? '00') === set);
 }
 
 /** Beside its data, a member may have a claim for its log, and one for each tablespace. */
 function siblingsOf(cluster: KubeObject, claim: string): string[] {
-  const set = claim.endsWith('-pgdata') ? setOf(cluster, claim) : undefined;
+  if (!isData(cluster, claim)) return [];
+  const migrated = migratedOf(cluster);
+  if (migrated.has(claim)) return [...migrated].flatMap(([name, role]) => (role === 'pgwal' ? name : []));
+  const set = setOf(cluster, claim);
   const ends = [
     ...(fieldOf(set, 'walVolumeClaimSpec') === undefined ? [] : ['pgwal']),
     ...listAt(set, 'tablespaceVolumes').map((one) => `${textAt(one, 'name') ?? ''}-tablespace`),
@@ -47,7 +83,7 @@ function groupsOf(cluster: KubeObject, claims: readonly string[]): MemberGroup[]
   return listAt(cluster, 'spec', 'instances').map((set) => ({
     name: `instance set ${textAt(set, 'name') ?? '00'}`,
     wanted: numberAt(set, 'replicas') ?? 1,
-    members: claims.filter((one) => one.endsWith('-pgdata') && setOf(cluster, one) === set).map((one) => [one]),
+    members: claims.filter((one) => isData(cluster, one) && setOf(cluster, one) === set).map((one) => [one]),
   }));
 }
 
@@ -62,7 +98,7 @@ function storageOf(cluster: KubeObject, claim: string): Storage | undefined {
     pgwal: fieldOf(set, 'walVolumeClaimSpec'),
     tablespace: fieldOf(named(listAt(set, 'tablespaceVolumes'), 'data'), 'dataVolumeClaimSpec'),
     repository: fieldOf(repository, 'volume', 'volumeClaimSpec'),
-  }[label('role') ?? 'repository'];
+  }[roleOf(cluster, claim) ?? ''];
   return spec === undefined ? undefined : storageIn(spec);
 }
 
@@ -80,6 +116,7 @@ function prefixed(labels: Readonly<Record<string, string>>): Record<string, stri
 
 /** Claims are called `<cluster>-<set>-<four characters>-pgdata`, `-pgwal` or `-<name>-tablespace`. A set without a name is `00`. */
 function marksOf(cluster: KubeObject, claim: string): ClaimMarks | undefined {
+  if (migratedOf(cluster).has(claim)) return {};
   const { name } = cluster.metadata;
   const sets = listAt(cluster, 'spec', 'instances').map((one) => textAt(one, 'name') ?? '00');
   for (const set of sets) {

@@ -16,6 +16,8 @@ export const elastic: Operator = {
   pause: { field: 'eck.k8s.elastic.co/managed', value: 'false' },
   marksOf: byName((name) => `elasticsearch-data-${name}-es-.+-`),
   allClaimsOf: (database) => listAt(database, 'spec', 'nodeSets').flatMap((set) => claimsOf(database, set)),
+  // Elasticsearch docs: "Snapshot and restore", other backup methods
+  harmOfOlder: () => 'Elasticsearch may lose data silently if its nodes start with data of different moments',
   storageOf,
   placementOf: (database, claim) => fieldOf(nodeSetOf(database, claim), 'podTemplate', 'spec'),
 };

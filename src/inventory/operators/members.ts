@@ -32,3 +32,19 @@ export function emptyMembersText(
     : 'The others start EMPTY';
   return `${database.kind} ${database.metadata.name} has data for ${counts.join(', and ')}. ${then}`;
 }
+
+/** The claims that the member with this claim needs, perhaps with the claim itself. Empty where it is not of this database. */
+export function siblingsOf(database: KubeObject, claim: string, beside: readonly KubeObject[]): readonly string[] {
+  const operator = operatorOf(database);
+  if (!operator?.marksOf(database, claim)) return [];
+  const { adoption } = operator;
+  return adoption?.claimsOf(database, adoption.memberOf(claim)) ?? operator.siblingsOf?.(database, claim, beside) ?? [];
+}
+
+/** What is left to a person where one of `renewed`, the claims on new volumes, is of this database. */
+export function madeEarlyText(database: KubeObject, renewed: readonly string[]): string | undefined {
+  const { ifMadeEarly, marksOf } = operatorOf(database) ?? {};
+  return ifMadeEarly !== undefined && renewed.some((claim) => marksOf?.(database, claim))
+    ? `${database.kind} ${database.metadata.name} may have been made again. ${ifMadeEarly}`
+    : undefined;
+}

@@ -20,7 +20,7 @@ export interface Operator {
   readonly databaseOfSet?: (labels: Readonly<Record<string, string>>) => string | undefined;
   /** What the operator looks for on this claim of the database. Undefined: the claim is not of this database. */
   readonly marksOf: (database: KubeObject, claim: string) => ClaimMarks | undefined;
-  /** The claims of all members that the database asks for. Absent: its manifest does not tell their names. */
+  /** The claims of all members whose names its manifest tells. */
   readonly allClaimsOf?: (database: KubeObject) => readonly string[];
   /** The other claims that the member with this claim needs. Absent: `adoption` tells them, or there are none. */
   readonly siblingsOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => readonly string[];
@@ -31,6 +31,14 @@ export interface Operator {
    * Only for operators where the member that starts first can become the leader.
    */
   readonly turnOf?: (database: KubeObject, claim: string) => number | undefined;
+  /** What may happen if the first of these two claims has older data than the second. Sentences without a last full stop. Undefined: no harm. */
+  readonly harmOfOlder?: (
+    database: KubeObject,
+    claims: readonly [older: string, newer: string],
+    beside: readonly KubeObject[],
+  ) => string | undefined;
+  /** What a person must do beside the claims, where the database was made again on new volumes. Sentences without a last full stop. */
+  readonly ifMadeEarly?: string;
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */
   readonly storageOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => Storage | undefined;
   /** Where the pod that mounts this claim may run: `nodeSelector` and `affinity`, as in the spec of a pod. `beside` are the other manifests. */

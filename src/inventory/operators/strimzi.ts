@@ -19,7 +19,10 @@ export const strimzi: Operator = {
   groupsOf,
   storageOf,
   placementOf,
+  harmOfOlder,
   byHand,
+  ifMadeEarly:
+    'With KRaft it then has a new status.clusterId, which its old volumes refuse. Before its pods start, write back the id from meta.properties on these volumes',
 };
 
 const PAUSE = 'strimzi.io/pause-reconciliation';
@@ -112,27 +115,45 @@ function groupsOf(kafka: KubeObject, claims: readonly string[], beside: readonly
   const hasNoPools = specs.size === 0 && annotations['strimzi.io/node-pools'] !== 'enabled';
   if (hasNoPools && numberAt(brokers, 'replicas') !== undefined) specs.set('kafka', brokers);
   if (specs.size === 0) return [];
-  const ids = new Map(nodeIdsOf(name, claims));
-  // the claims of a Kafka or StatefulSet `main-eu` look like those of a pool of `main`
-  const others = beside.flatMap(({ kind, metadata }) => (['Kafka', 'StatefulSet'].includes(kind) ? metadata.name : []));
-  const isAnothers = (pool: string): boolean =>
-    others.some((one) => one.length > name.length && `${name}-${pool}-`.startsWith(`${one}-`));
-  const unknown = [...ids.keys()].filter((pool) => !specs.has(pool) && pool !== 'zookeeper' && !isAnothers(pool));
-  return [...specs.keys(), ...unknown].flatMap((pool) => {
+  const nodes = withoutNeighbours(kafka, claims, beside).flatMap((claim) =>
+    nodeIdsOf(name, [claim]).flatMap(([pool, [id = 0]]) => (pool === 'zookeeper' ? [] : { claim, pool, id })),
+  );
+  const used = nodes.filter(({ claim, pool, id }) => {
     const spec = specs.get(pool);
-    const keepsNothing = fieldOf(spec, 'storage') !== undefined && keptVolumes(spec).length === 0;
-    const wanted = keepsNothing ? 0 : (numberAt(spec, 'replicas') ?? 0);
-    const membersOf = (fits: boolean): string[][] =>
-      (ids.get(pool) ?? [])
-        // without pools, brokers are numbered from 0
-        .filter((id) => (!hasNoPools || id < wanted) === fits)
-        .map((id) => claims.filter((claim) => claim.replace(/^data-(?:\d+-)?/, '') === `${name}-${pool}-${id}`));
-    const group = hasNoPools ? 'spec.kafka' : `pool ${pool}`;
-    return [
-      { name: group, wanted, members: membersOf(true) },
-      { name: group, wanted: 0, members: membersOf(false) },
-    ];
+    const isMounted = fieldOf(spec, 'storage') === undefined || volumesBeside(kafka, claim, beside).has(claim);
+    // without pools, brokers are numbered from 0
+    return spec !== undefined && isMounted && (!hasNoPools || id < (numberAt(spec, 'replicas') ?? 0));
   });
+  const membersOf = (some: typeof nodes): string[][] =>
+    [...Map.groupBy(some, ({ id }) => id).values()].map((own) => own.map(({ claim }) => claim));
+  const groups = [...specs].map(([pool, spec]) => ({
+    name: hasNoPools ? 'spec.kafka' : `pool ${pool}`,
+    wanted: textAt(spec, 'storage', 'type') === 'ephemeral' ? 0 : (numberAt(spec, 'replicas') ?? 0),
+    members: membersOf(used.filter((one) => one.pool === pool)),
+  }));
+  return [...groups, { name: 'no pool', wanted: 0, members: membersOf(nodes.filter((one) => !used.includes(one))) }];
+}
+
+/** The claims of a Kafka or StatefulSet `main-eu` look like those of a pool of `main`. */
+function withoutNeighbours(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): string[] {
+  const { name } = kafka.metadata;
+  const others = beside.flatMap(({ kind, metadata }) => (['Kafka', 'StatefulSet'].includes(kind) ? metadata.name : []));
+  const own = new Set(['kafka', 'zookeeper', ...poolsOf(kafka, beside).map(({ metadata }) => metadata.name)]);
+  const isAnothers = (pool: string): boolean =>
+    !own.has(pool) && others.some((one) => one.length > name.length && `${name}-${pool}-`.startsWith(`${one}-`));
+  return claims.filter((claim) => !nodeIdsOf(name, [claim]).some(([pool]) => isAnothers(pool)));
+}
+
+/** Controllers and ZooKeeper keep the list of topics. */
+function harmOfOlder(
+  kafka: KubeObject,
+  [older]: readonly [string, string],
+  beside: readonly KubeObject[],
+): string | undefined {
+  const isZooKeeper = zooKeeperClaims(kafka).includes(older);
+  return isZooKeeper || textsAt(partsOf(kafka, older, beside).pool, 'roles').includes('controller')
+    ? 'The snapshot has an older list of topics. If its node becomes the leader, the brokers may DELETE the topics that were made since'
+    : undefined;
 }
 
 /** With ZooKeeper the cluster id is on the volumes of that, and the operator reads it there. */
@@ -154,7 +175,9 @@ function byHand(
       ],
     };
   const hasZooKeeper = fieldOf(kafka, 'spec', 'zookeeper') !== undefined;
-  const pools = nodeIdsOf(name, claims).filter(([pool]) => !hasZooKeeper || pool !== 'zookeeper');
+  const pools = nodeIdsOf(name, withoutNeighbours(kafka, claims, beside)).filter(
+    ([pool]) => !hasZooKeeper || pool !== 'zookeeper',
+  );
   const isInOrder = pools.length <= 1 && pools.every(([, ids]) => ids.every((id, at) => id === at));
   if (hasZooKeeper && isInOrder) return undefined;
   const first = [

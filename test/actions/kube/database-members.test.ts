@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { unreadyDatabases } from '../../../src/actions/kube/databases.ts';
+import { tierOf } from '../../../src/actions/kube/order.ts';
 import { expectedClaimsOf } from '../../../src/actions/pv/expected-claims.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { operatorOf } from '../../../src/inventory/operators/index.ts';
-import { emptyMembersText } from '../../../src/inventory/operators/members.ts';
+import { emptyMembersText, madeEarlyText } from '../../../src/inventory/operators/members.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -191,6 +192,7 @@ it.each([
   ['no storage any more', { storage: { type: 'ephemeral' } }, ['data-db-main-0'], 'claims data-db-main-0'],
   ['most controllers empty', { replicas: 3, roles: ['controller'] }, ['data-db-main-0'], '2 of its 3 controllers'],
   ['one controller empty', { replicas: 3, roles: ['controller'] }, ['data-db-main-0', 'data-db-main-2'], 'cluster id'],
+  ['fewer volumes', { storage }, ['data-0-db-main-7', 'data-1-db-main-7'], 'claims data-1-db-main-7.'],
   ['two volumes of one node', { storage }, ['data-0-db-main-7', 'data-2-db-main-7'], 'cluster id'],
   ['a neighbour of a longer name', {}, ['data-db-main-0', 'data-db-eu-main-0', 'data-db-ui-0'], 'cluster id'],
 ])('a pool with %s', async (_, spec, claims, text) => {
@@ -230,4 +232,26 @@ it.each([
 ])('the manifest of its database says that %s is of class %s', (claim, expected, database) => {
   const pool = mainPool({ storage: { ...ONE, overrides: [{ broker: 1, class: 'zone-b' }] } });
   expect(operatorOf(database)?.storageOf?.(database, claim, [pool])?.storageClass).toBe(expected);
+});
+
+it('a member of Crunchy does not start without its tablespace', async () => {
+  const found = await unready(WITH_CLASSES, ['db-a-aaaa-pgdata', 'db-a-aaaa-pgwal']);
+  expect(found?.because).toContain('lacks db-a-aaaa-big-tablespace');
+});
+
+it('a claim that Crunchy has taken over is a member', async () => {
+  const database = resource('postgres-operator.crunchydata.com/v1 PostgresCluster', {
+    instances: [{ name: 'a', replicas: 2 }],
+    dataSource: { volumes: { pgDataVolume: { pvcName: 'legacy' } } },
+  });
+  const claims = ['db-a-aaaa-pgdata', 'legacy'];
+  expect(await rebindOver(database, claims)).toMatchObject({ items: claims.map((key) => ({ key })) });
+  expect((await unready(database, ['db-a-aaaa-pgdata']))?.because).toContain('first member has no claim legacy');
+  expect(await unready(database, claims)).toBeUndefined();
+});
+
+it('a Kafka comes after its topics, and one on new volumes needs its old id', () => {
+  expect(tierOf('Kafka')).toBeGreaterThan(tierOf('KafkaTopic'));
+  expect(madeEarlyText(resource(KAFKA, {}), ['data-db-main-0'])).toContain('status.clusterId');
+  expect(madeEarlyText(resource(KAFKA, {}), ['uploads'])).toBeUndefined();
 });

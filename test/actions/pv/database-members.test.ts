@@ -86,3 +86,48 @@ describe('one member has its disk, and another one only a snapshot', () => {
     },
   );
 });
+
+describe('a snapshot beside a newer disk', () => {
+  const impactAt = '2026-11-20T10:00:00Z';
+  const storage = { type: 'persistent-claim' };
+  const KAFKA = 'kafka.strimzi.io/v1 Kafka';
+  const pool = (name: string): JsonObject => ({
+    ...resource(`${KAFKA}NodePool`, name, { roles: [name], storage }),
+    metadata: { name, labels: { 'strimzi.io/cluster': 'db' } },
+  });
+  const kraft = [resource(KAFKA, 'db'), pool('controller'), pool('broker')];
+  const zooKeeper = [resource(KAFKA, 'db', { zookeeper: { replicas: 1, storage } })];
+  const crunchy = [
+    resource(CRUNCHY, 'db', {
+      instances: [{ name: 'a', walVolumeClaimSpec: {}, tablespaceVolumes: [{ name: 'big' }] }],
+    }),
+  ];
+  const elastic = [
+    resource('elasticsearch.k8s.elastic.co/v1 Elasticsearch', 'db', { nodeSets: [{ name: 'a', count: 2 }] }),
+  ];
+
+  it.each([
+    ['db-a-aaaa-big-tablespace', 'db-a-aaaa-pgdata', crunchy],
+    ['db-a-aaaa-pgdata', 'db-a-aaaa-pgwal', crunchy],
+    ['data-db-controller-0', 'data-db-broker-1', kraft],
+    ['data-db-zookeeper-0', 'data-db-kafka-0', zooKeeper],
+    ['elasticsearch-data-db-es-a-0', 'elasticsearch-data-db-es-a-1', elastic],
+  ])('%s beside %s waits for a person', async (copied, left, manifests) => {
+    const plan = (choices = {}) => planIn(ebsRestore, INPUT, world(manifests, [left], [copied]), { impactAt, choices });
+    expect(blockedBecause(await plan())).toContain(`${left} still has its disk`);
+    expect(await plan({ [`shop/${copied}`]: `snap-${copied}` })).toMatchObject({ effect: 'changes' });
+  });
+
+  const volumeClaimTemplates = ['data', 'log'].map((name) => ({ metadata: { name } }));
+  const set = [resource('apps/v1 StatefulSet', 'db', { replicas: 2, volumeClaimTemplates })];
+
+  it.each([
+    ['log-db-0', 'data-db-0', true, set],
+    ['log-db-1', 'data-db-0', false, set],
+    ['data-db-broker-1', 'data-db-controller-0', false, kraft],
+  ])('%s beside %s is restored, with a warning: %s', async (copied, left, warns, manifests) => {
+    const planned = await planIn(ebsRestore, INPUT, world(manifests, [left], [copied]), { impactAt });
+    expect(planned.effect).toBe('changes');
+    expect(JSON.stringify(planned).includes('different moments')).toBe(warns);
+  });
+});
