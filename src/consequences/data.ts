@@ -45,9 +45,30 @@ function claimData(claim: Thing, view: ClusterView): Data {
   return volume && !isScratch(claim, view) ? dataOf(volume, view) : 'none';
 }
 
-function volumeOf({ endpoint, object }: Thing, view: ClusterView): Thing | undefined {
-  const name = object.kind === 'PersistentVolumeClaim' ? textAt(object, 'spec', 'volumeName') : undefined;
-  if (name === undefined) return undefined;
+/** By view: asked for each of ten thousand claims. */
+const HALF_BOUND = new WeakMap<ClusterView, ReadonlyMap<string | undefined, readonly Thing[]>>();
+
+/**
+ * The volume that names this claim by its uid, while the claim has none: a rebind by hand that did not work. It is Released when the claim
+ * goes, or gets another volume (kubernetes: pv_controller.go, `syncVolume`). One that a provisioner has just made for the claim is empty.
+ */
+export function halfBoundTo({ object }: Thing, view: ClusterView): Thing | undefined {
+  const { uid } = object.metadata;
+  if (uid === undefined || textAt(object, 'spec', 'volumeName') !== undefined) return undefined;
+  const claimOf = (volume: Thing): string | undefined => textAt(volume.object, 'spec', 'claimRef', 'uid');
+  const byClaim = HALF_BOUND.get(view) ?? Map.groupBy(view.ofKind('', 'PersistentVolume'), claimOf);
+  HALF_BOUND.set(view, byClaim);
+  const volumes = (byClaim.get(uid) ?? [])
+    .flatMap((one) => view.find(one) ?? [])
+    .filter((one) => claimOf(one) === uid && !one.object.metadata.name.endsWith(uid));
+  return volumes.find((one) => volumeData(one) === 'lost') ?? volumes[0];
+}
+
+function volumeOf(claim: Thing, view: ClusterView): Thing | undefined {
+  const { endpoint, object } = claim;
+  if (object.kind !== 'PersistentVolumeClaim') return undefined;
+  const name = textAt(object, 'spec', 'volumeName');
+  if (name === undefined) return halfBoundTo(claim, view);
   return view.find({ endpoint, object: { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name } } });
 }
 

@@ -187,7 +187,7 @@ async function writtenIn(changes: readonly Change[], kube: KubeReader): Promise<
   return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
-/** They say how Argo CD knows its own: read where a Change writes an Application, or a label by which it may know something. */
+/** They say how Argo CD knows its own: read where a Change writes an Application, or a label by which it may know something, or takes an owner away. */
 async function settingsIn(
   changes: readonly Change[],
   listed: readonly KubeObject[],
@@ -195,7 +195,10 @@ async function settingsIn(
 ): Promise<KubeObject[]> {
   const isArgo = (apiVersion = ''): boolean => groupOf(apiVersion) === 'argoproj.io';
   const written = changes.filter(({ object }) => isArgo(object.apiVersion)).flatMap(({ object }) => object.namespace ?? []); // prettier-ignore
-  const isLabelled = changes.some(({ after }) => fieldOf(after, 'metadata', 'labels') !== undefined);
+  const isLabelled = changes.some(
+    ({ after }) =>
+      after === null || ['labels', 'ownerReferences'].some((field) => fieldOf(after, 'metadata', field) !== undefined),
+  );
   const all = isLabelled ? listed.flatMap((one) => (isArgo(one.apiVersion) ? (one.metadata.namespace ?? []) : [])) : [];
   const found = [...new Set([...written, ...all])].map((namespace) =>
     kube.get({ apiVersion: 'v1', kind: 'ConfigMap', name: SETTINGS, namespace }).catch(unlessForbidden),

@@ -31,6 +31,7 @@ import {
   trackedBy,
   type Managed,
 } from './argocd-resources.ts';
+import { ownerless } from './argocd-ownerless.ts';
 
 export const ARGO = 'argoproj.io';
 
@@ -62,9 +63,10 @@ export const argocdApplications: ConsequenceRule = {
     if (isKind(thing, ARGO, 'AppProject')) return allowed(event, view);
     const { was, is } = event;
     const isApplication = isKind(thing, ARGO, 'Application');
-    if (!is) return isApplication ? deleted(thing, view) : [];
+    const freed = ownerless(event, (one) => pruningOf(one) !== undefined, view);
+    if (!is) return isApplication ? deleted(thing, view) : freed;
     // also an Application may be what another one deploys
-    const fromAbove = was ? [...taken(was, is, view), ...unkept(was, is, view)] : prunedAtOnce(is, view);
+    const fromAbove = was ? [...taken(was, is, view), ...unkept(was, is, view), ...freed] : prunedAtOnce(is, view);
     return [...(isApplication ? writtenTo(event, is, view) : []), ...takenAlong(event, is, view), ...fromAbove];
   },
 };

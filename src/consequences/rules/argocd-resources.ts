@@ -92,13 +92,13 @@ export function hooksRunningFor(application: Thing, view: ClusterView): Managed[
   });
 }
 
-/** Whether Argo CD takes whatever bears the name of an Application as a label, a Helm release too. */
-export function goesByLabel(view: ClusterView): boolean {
+/** Whether Argo CD takes whatever bears the name of an Application as a label, a Helm release too. `gone` has just left the view. */
+export function goesByLabel(view: ClusterView, gone?: Thing): boolean {
   const methods = view
     .ofKind('', 'ConfigMap')
     .filter(({ object }) => object.metadata.name === SETTINGS)
     .map(({ object }) => textAt(object, 'data', METHOD));
-  return methods.includes('label') || (!methods.some(Boolean) && !hasTracked(view));
+  return methods.includes('label') || (!methods.some(Boolean) && !(gone && trackedBy(gone)) && !hasTracked(view));
 }
 
 /** By view: asked for each of ten thousand Changes. */

@@ -1,6 +1,6 @@
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { dataOf } from '../data.ts';
+import { dataOf, halfBoundTo } from '../data.ts';
 import { isKind, isSuspended, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-deletions.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
@@ -40,6 +40,7 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
   });
   const known = FOUND.get(view) ?? [
     ...withoutClaim(view),
+    ...halfBound(view),
     ...usedByAnother(view),
     ...toBePruned(view),
     ...toBeDeleted(view),
@@ -76,6 +77,16 @@ function withoutClaim(view: ClusterView): HeldBack[] {
       return [];
     const why = `Its claim ${name} is gone, and its policy is Delete. The disk goes when no pod has it any more`;
     return [{ thing, namespaces: [namespace], claim: name, stuck: ROLLOUT, why }];
+  });
+}
+
+function halfBound(view: ClusterView): HeldBack[] {
+  return view.ofKind('', 'PersistentVolumeClaim').flatMap((claim) => {
+    const thing = halfBoundTo(claim, view);
+    if (!thing) return [];
+    const why = 'This volume names that claim, and has policy Delete. It goes if the claim gets another one';
+    const namespaces = [claim.object.metadata.namespace ?? ''];
+    return [{ thing, namespaces, stuck: `the binding of ${nameOf(claim)}`, why, byHealth: true }];
   });
 }
 

@@ -9,9 +9,12 @@ import { isKind, nameOf, type Thing } from '../thing.ts';
 import { heldBackIn } from './held-back.ts';
 import { claimsBeingDeleted } from './kept-by-pods.ts';
 import { afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
-import { claimsOutside, membersOf } from './stateful-set-claims.ts';
+import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
 const WORKLOADS = new Set(['Node', 'Pod', 'StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']);
+
+/** A DaemonSet goes by labels of nodes, a ReplicaSet by those of pods, and a Deployment by those of ReplicaSets. */
+const SELECTED = new Set(['Node', 'Pod', 'ReplicaSet']);
 
 /** Fields by which finished Jobs are cleaned up, with all that belongs to them. */
 const CLEAN_UP = ['ttlSecondsAfterFinished', 'successfulJobsHistoryLimit', 'failedJobsHistoryLimit'];
@@ -32,6 +35,7 @@ export const workloadPods: ConsequenceRule = {
 };
 
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
+  if (!was && is) return adoptedBy(is, view);
   if (!was || !WORKLOADS.has(was.object.kind)) return [];
   if (is && cleansUp(was, is)) return finishedJobs(was, view);
   if (!endsPods(was, is)) return is ? oldReplicaSets(was, is, view) : [];
@@ -45,6 +49,21 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   // a Job that is made to end is then cleaned up
   const ended = is && isCleanedUp(is) ? finishedJobs(was, view) : [];
   return [...owned, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
+}
+
+/** A new workload takes over the pods and ReplicaSets that it selects, if they have no owner. It ends those that it does not want. */
+function adoptedBy(made: Thing, view: ClusterView): Reaction[] {
+  const selector = fieldOf(made.object, 'spec', 'selector');
+  if (!WORKLOADS.has(made.object.kind) || selector === undefined) return [];
+  const wanted = Object.entries(fieldOf(selector, 'matchLabels') ?? {});
+  return [...view.ofKind('', 'Pod'), ...view.ofKind('apps', 'ReplicaSet')]
+    .filter(
+      ({ endpoint, object }) =>
+        endpoint === made.endpoint && object.metadata.namespace === made.object.metadata.namespace,
+    )
+    .filter(({ object }) => !object.metadata.ownerReferences?.some(({ controller }) => controller === true))
+    .filter((one) => wanted.every(([key, value]) => labelsOf(one)[key] === value))
+    .map((thing) => ({ thing, through: `${nameOf(made)} takes it over, and may end it`, guess: true }));
 }
 
 /** Volumes whose claim is gone already, and that a pod of this workload may still have attached. */
@@ -95,8 +114,7 @@ function finishedJobs(one: Thing, view: ClusterView): Reaction[] {
 function mayEndPods(change: Change): boolean {
   const { before, after } = change;
   const [from, to] = [before, after].map((one) => numberAt(one, 'spec', 'replicas'));
-  // a DaemonSet goes by labels of nodes, a ReplicaSet by those of pods
-  if (['Node', 'Pod'].includes(change.object.kind) && fieldOf(after, 'metadata', 'labels') !== undefined) return true;
+  if (SELECTED.has(change.object.kind) && fieldOf(after, 'metadata', 'labels') !== undefined) return true;
   const starts = from !== undefined && to !== undefined && to >= from;
   return (
     kubeWriteOf(change)?.verb === 'delete' ||
@@ -119,7 +137,7 @@ const CALM = new Set([
 
 /** Any other field may end pods: a deadline, a taint, `suspend`. */
 function isRestarted(was: Thing, is: Thing): boolean {
-  if (['Node', 'Pod'].includes(was.object.kind) && !isDeepStrictEqual(labelsOf(was), labelsOf(is))) return true;
+  if (SELECTED.has(was.object.kind) && !isDeepStrictEqual(labelsOf(was), labelsOf(is))) return true;
   const [before = [], after = []] = [was, is].map(({ object }) =>
     Object.entries(fieldOf(object, 'spec') ?? {}).filter(([field]) => !CALM.has(field)),
   );
@@ -136,11 +154,11 @@ function leavingClaims(was: Thing, is: Thing | undefined, view: ClusterView): Th
       endpoint === was.endpoint && (isKind(was, '', 'Node') || metadata.namespace === was.object.metadata.namespace),
   );
   if (leaving.length === 0) return [];
-  // members that stay go on using their claims
-  if (is && membersOf(is) > 0 && !isRestarted(was, is)) {
-    const outside = new Set(isKind(was, 'apps', 'StatefulSet') ? claimsOutside(is, membersOf(is), view) : []);
-    return leaving.filter((claim) => outside.has(claim));
-  }
+  // A Deployment ends its waiting pods first. A set goes by number: the member that stays may be one that cannot start.
+  if (is && membersOf(is) > 0 && !isRestarted(was, is))
+    return isKind(was, 'apps', 'StatefulSet')
+      ? leaving.filter((claim) => uses(was, claim.object.metadata.name) && !hasMemberWith(claim, is))
+      : [];
   // which pods run on a node is not looked at
   if (isKind(was, '', 'Node')) return leaving;
   return leaving.filter(({ object }) => uses(was, object.metadata.name));
