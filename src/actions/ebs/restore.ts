@@ -46,9 +46,7 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
-import { untriedText } from '../../inventory/operators/index.ts';
-import { blockedByMixedAges, mixedAgesText } from './mixed-ages.ts';
-import { blockedByStaleLeader } from './stale-leader.ts';
+import { mixedAges } from './mixed-ages.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
 interface Seen {
@@ -209,10 +207,8 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear);
-  const old = oldDisksIn(seen.survey, situation);
-  const stale =
-    blockedByStaleLeader(found, old, seen.objects) ?? blockedByMixedAges(found, [...old.keys()], seen.objects);
-  if (stale) return stale;
+  const ages = mixedAges(found, oldDisksIn(seen.survey, situation), seen, situation);
+  if (ages.blocked) return ages.blocked;
   const { nodes, volumes } = seen.survey;
   const kept = disksIn(
     seen.survey,
@@ -228,12 +224,11 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     return { effect: 'blocked', because: 'no node is Ready that could use the volumes', next: ['kubectl get nodes'] };
   const snapshots = found.map(({ snapshot }) => snapshot);
   const unsaid = [
+    ...ages.warnings,
     ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
-    ...mixedAgesText(found, [...old.keys()], seen.objects),
     ...guessed,
     ...unencryptedText(found, seen.classes),
-    ...[untriedText(seen.objects) ?? []].flat(),
   ]
     .map((text) => `. ${text}`)
     .join('');

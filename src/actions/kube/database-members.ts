@@ -31,14 +31,19 @@ function partOfMember(
   claims: readonly string[],
   beside: readonly KubeObject[],
 ): Misfit | undefined {
-  if (!operatorOf(database)?.turnOf) return undefined;
+  const { turnOf, adoption } = operatorOf(database) ?? {};
+  if (!turnOf && !adoption) return undefined;
   for (const claim of claims) {
-    const lacking = siblingsOf(database, claim, beside).find((one) => !claims.includes(one));
+    const needed = siblingsOf(database, claim, beside);
+    const lacking = needed.find((one) => !claims.includes(one));
     if (lacking === undefined) continue;
     return {
-      because: `the member with claim ${claim} lacks ${lacking}. It may become the leader with only a part of the data`,
+      because: `the member with claim ${claim} lacks ${lacking}. It may not start, or become the leader with only a part of the data`,
       next: [
-        `if another member is whole, leave this one out; its disk stays: ${leaveOutLine(database, [claim])}`,
+        `if another member is whole, leave this one out; its disks stay: ${leaveOutLine(
+          database,
+          claims.filter((one) => one === claim || needed.includes(one)),
+        )}`,
         'if it is to start without that volume, take the volume out of its manifest until it runs: --accept-definition --because "…"',
       ],
     };
@@ -77,6 +82,9 @@ function emptyFirstMember(database: KubeObject, names: readonly string[]): Misfi
   return {
     because: `its first member has no claim ${first}, and would begin an empty database beside the data on ${names.join(', ')}`,
     next: [
+      ...(JSON.stringify(database).includes(`"${first}"`)
+        ? [`if ${first} is gone or left out, take it out of the manifest: --accept-definition --because "…"`]
+        : []),
       `see which disk has the data: drctl volumes --namespace ${namespace}`,
       'copy that disk: aws ec2 create-snapshot --volume-id VOLUME',
       `then give the copy to the first member: --choose ${namespace}/${first}=SNAPSHOT`,

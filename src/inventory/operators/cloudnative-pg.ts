@@ -17,6 +17,8 @@ export const cloudNativePg: Operator = {
   triedWith: '1.30.2',
   marksOf,
   storageOf,
+  mayArchive: ({ spec }) =>
+    fieldOf(spec, 'backup', 'barmanObjectStore') !== undefined || listAt(spec, 'plugins').length > 0,
   // its `affinity` holds `nodeSelector` beside `nodeAffinity`
   placementOf: (cluster) => ({
     nodeSelector: fieldOf(cluster, 'spec', 'affinity', 'nodeSelector'),

@@ -22,11 +22,12 @@ export const crunchy: Operator = {
   siblingsOf,
   groupsOf,
   storageOf,
+  mayArchive: ({ spec }) => listAt(spec, 'backups', 'pgbackrest', 'repos').length > 0,
   // each instance has a StatefulSet of its own, and all start together
   turnOf: (cluster, claim) => (isData(cluster, claim) ? 0 : undefined),
   harmOfOlder: (cluster, [older, newer]) =>
     siblingsOf(cluster, newer).includes(older) || siblingsOf(cluster, older).includes(newer)
-      ? 'Both are of one member, whose data would then not fit together. If another member is whole, first lower the replicas in the manifest: drctl then asks which member to leave out'
+      ? `Both are of one member, whose data would not fit together. If another member is whole: lower the replicas in the manifest, take the snapshot, and leave ${isData(cluster, older) ? older : newer} out when drctl asks`
       : undefined,
   placementOf: (cluster, claim) =>
     setOf(cluster, claim) ?? fieldOf(cluster, 'spec', 'backups', 'pgbackrest', 'repoHost'),

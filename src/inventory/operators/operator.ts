@@ -37,6 +37,8 @@ export interface Operator {
     claims: readonly [older: string, newer: string],
     beside: readonly KubeObject[],
   ) => string | undefined;
+  /** Whether it may write its log to an archive, from which newer data can come than from a snapshot. */
+  readonly mayArchive?: (database: KubeObject) => boolean;
   /** What a person must do beside the claims, where the database was made again on new volumes. Sentences without a last full stop. */
   readonly ifMadeEarly?: string;
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */

@@ -152,28 +152,31 @@ function harmOfOlder(
 ): string | undefined {
   const isZooKeeper = zooKeeperClaims(kafka).includes(older);
   return isZooKeeper || textsAt(partsOf(kafka, older, beside).pool, 'roles').includes('controller')
-    ? 'The snapshot has an older list of topics. If its node becomes the leader, the brokers may DELETE the topics that were made since'
+    ? 'If a node with an older list of topics becomes the leader, the brokers may DELETE the topics that were made since'
     : undefined;
 }
 
+type ByHand = ReturnType<NonNullable<Operator['byHand']>>;
+
+function byHand(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): ByHand {
+  const steps = withOldIds(kafka, claims, beside);
+  const empty = emptyControllers(kafka, claims, beside);
+  if (empty === undefined) return steps;
+  return {
+    because: `${empty}. Empty controllers know no topic, and the brokers may then DELETE their partitions`,
+    next: [
+      `look for their disks: drctl volumes --namespace ${kafka.metadata.namespace ?? ''}`,
+      'if the pool had another name, correct its manifest: --accept-definition --because "…"',
+      'if their disks are gone, drctl cannot make this safe. Copy all disks, and give the empty controllers the metadata log of another, if one is left. ONLY THEN do what follows',
+      ...(steps?.next ?? []),
+    ],
+  };
+}
+
 /** With ZooKeeper the cluster id is on the volumes of that, and the operator reads it there. */
-function byHand(
-  kafka: KubeObject,
-  claims: readonly string[],
-  beside: readonly KubeObject[],
-): ReturnType<NonNullable<Operator['byHand']>> {
+function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): ByHand {
   const { name, namespace = '' } = kafka.metadata;
   const kubectl = (...words: readonly string[]): string => commandLine(['kubectl', '-n', namespace, ...words]);
-  const empty = emptyControllers(kafka, claims, beside);
-  if (empty !== undefined)
-    return {
-      because: `${empty}. Empty controllers know no topic, and the brokers may then DELETE their partitions`,
-      next: [
-        `look for their disks: drctl volumes --namespace ${namespace}`,
-        'if the pool had another name, correct its manifest: --accept-definition --because "…"',
-        'if their disks are gone, copy the disks of the brokers before you create the Kafka yourself',
-      ],
-    };
   const hasZooKeeper = fieldOf(kafka, 'spec', 'zookeeper') !== undefined;
   const pools = nodeIdsOf(name, withoutNeighbours(kafka, claims, beside)).filter(
     ([pool]) => !hasZooKeeper || pool !== 'zookeeper',

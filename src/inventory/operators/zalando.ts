@@ -19,6 +19,8 @@ export const zalando: Operator = {
   // `enable_owner_references` is off by default; these are the default `cluster_labels` and `cluster_name_label`
   databaseOfSet: (labels) => (labels['application'] === 'spilo' ? labels['cluster-name'] : undefined),
   marksOf,
+  // the settings of the operator say so, and not the resource
+  mayArchive: () => true,
   allClaimsOf: (database) =>
     numbered(`pgdata-${database.metadata.name}-`, numberAt(database, 'spec', 'numberOfInstances')),
   // its `pod_management_policy` is `ordered_ready` by default

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { misfitOf } from '../../../src/actions/kube/database-members.ts';
 import { unreadyDatabases } from '../../../src/actions/kube/databases.ts';
 import { tierOf } from '../../../src/actions/kube/order.ts';
 import { expectedClaimsOf } from '../../../src/actions/pv/expected-claims.ts';
@@ -254,4 +255,10 @@ it('a Kafka comes after its topics, and one on new volumes needs its old id', ()
   expect(tierOf('Kafka')).toBeGreaterThan(tierOf('KafkaTopic'));
   expect(madeEarlyText(resource(KAFKA, {}), ['data-db-main-0'])).toContain('status.clusterId');
   expect(madeEarlyText(resource(KAFKA, {}), ['uploads'])).toBeUndefined();
+});
+
+it('a member of CloudNativePG does not start without its log', () => {
+  const database = resource('postgresql.cnpg.io/v1 Cluster', { walStorage: {} });
+  expect(misfitOf(database, ['db-1'], [])?.because).toContain('lacks db-1-wal');
+  expect(misfitOf(database, ['db-1', 'db-1-wal'], [])).toBeUndefined();
 });

@@ -115,7 +115,37 @@ describe('a snapshot beside a newer disk', () => {
   ])('%s beside %s waits for a person', async (copied, left, manifests) => {
     const plan = (choices = {}) => planIn(ebsRestore, INPUT, world(manifests, [left], [copied]), { impactAt, choices });
     expect(blockedBecause(await plan())).toContain(`${left} still has its disk`);
-    expect(await plan({ [`shop/${copied}`]: `snap-${copied}` })).toMatchObject({ effect: 'changes' });
+    expect(await plan({ [`shop/${copied}`]: `snap-${copied}` })).toMatchObject({
+      effect: 'changes',
+      because: expect.stringContaining(`${left} still has its disk`) as string,
+    });
+  });
+
+  it('counts a volume of another driver', async () => {
+    const still = world(elastic, [], ['elasticsearch-data-db-es-a-0']);
+    still.objects.push(pvObject({ name: 'efs', handle: 'fs-1', claim: 'shop/elasticsearch-data-db-es-a-1' }));
+    expect(blockedBecause(await planIn(ebsRestore, INPUT, still, { impactAt }))).toContain('lose data silently');
+  });
+
+  it.each([
+    ['pgdata-db-0', 'pgdata-db-1'],
+    ['pgdata-db-1', 'pgdata-db-0'],
+  ])('does not call %s newer if it was Released before the snapshot', async (left, copied) => {
+    const still = world([resource(ZALANDO, 'db', { numberOfInstances: 2 })], [left], [copied]);
+    const status = { phase: 'Released', lastPhaseTransitionTime: '2026-11-19T00:00:00Z' };
+    const objects = still.objects.map((one) => (one.kind === 'PersistentVolume' ? { ...one, status } : one));
+    expect(blockedBecause(await planIn(ebsRestore, INPUT, { ...still, objects }, { impactAt }))).toContain(
+      'BEFORE the snapshot',
+    );
+  });
+
+  it.each([
+    [{ backup: { barmanObjectStore: {} } }, true],
+    [{ plugins: [{ isWALArchiver: true }] }, true],
+    [{}, false],
+  ])('tells of the WAL archive of a Cluster with %j: %s', async (spec, tells) => {
+    const planned = await planIn(ebsRestore, INPUT, world([resource(CNPG, 'db', spec)], [], ['db-1']), { impactAt });
+    expect(JSON.stringify(planned).includes('WAL archive')).toBe(tells);
   });
 
   const volumeClaimTemplates = ['data', 'log'].map((name) => ({ metadata: { name } }));
