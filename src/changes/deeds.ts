@@ -66,6 +66,17 @@ export function deedsOf(changes: readonly Change[]): Deed[] {
     });
 }
 
+/** Whether Argo CD or Flux may apply a source because of it. drctl cannot read sources, so it promises nothing about that. */
+export function letsSync({ object: { apiVersion = '', kind }, before, after }: Change): boolean {
+  const isFlux = apiVersion.includes('.fluxcd.io/');
+  if (!isFlux && !(apiVersion.startsWith('argoproj.io/') && kind.startsWith('Application'))) return false;
+  if (before === null || isJsonObject(valueAt(after, 'operation'))) return true;
+  const isStop = isFlux
+    ? valueAt(after, 'spec', 'suspend') === true
+    : valueAt(after, 'spec', 'syncPolicy', 'automated') === null;
+  return isJsonObject(valueAt(after, 'spec')) && !isStop;
+}
+
 /** What only notes something on an object that is changed anyway needs no sentence. */
 function withoutMarks(parts: readonly Part[]): Part[] {
   const told = new Set(parts.flatMap(({ fields, change }) => (fields.length > 0 ? [labelOf(change.object)] : [])));

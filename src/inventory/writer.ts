@@ -24,6 +24,8 @@ export async function otherWriterOf(object: ObjectRef, world: Pick<ReadWorld, 'k
   const owner = live?.metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner) return `${owner.kind} ${owner.name}, to which it belongs: pause that, or its operator`;
   const writers = listAt(live, 'metadata', 'managedFields')
+    // a controller reports on each change, and so always writes last
+    .filter((one) => textAt(one, 'subresource') !== 'status')
     .map((one) => ({ manager: textAt(one, 'manager') ?? '?', time: textAt(one, 'time') ?? '' }))
     .toSorted((a, b) => b.time.localeCompare(a.time));
   const own = writers.find(({ manager }) => manager.startsWith('drctl'));

@@ -4,18 +4,26 @@ import { fieldOf, listAt, numberAt, textAt } from '../inventory/fields.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { prunedFindings } from './pruned.ts';
 
 const ARGO = 'argoproj.io/v1alpha1';
 
-/** What looks well now, and is about to lose claims: a StatefulSet that is being deleted, that scales down, or that a sync may scale down. */
+/** What looks well now, and is about to go. Only Applications on this cluster are looked at, where they may be listed. */
 export async function underWayFindings(namespace: string, kube: KubeReader): Promise<Finding[]> {
+  const applications = await applicationsOf(namespace, kube);
+  return [
+    ...(await prunedFindings(namespace, applications, kube)),
+    ...(await setFindings(namespace, applications.filter(isAboutToSync), kube)),
+  ];
+}
+
+/** A StatefulSet that is being deleted, that scales down, or that a sync may scale down. */
+async function setFindings(namespace: string, syncing: readonly KubeObject[], kube: KubeReader): Promise<Finding[]> {
   if ((await kube.resource('apps/v1', 'StatefulSet')) === undefined) return [];
   const listed = await kube.facts('apps/v1', 'StatefulSet', { namespace }, (one) =>
     isLeaving(one) || deletesWhenScaled(one) ? [one] : [],
   );
-  const sets = listed.flat();
-  const syncing = sets.length === 0 ? [] : await aboutToSync(kube);
-  return sets.flatMap((set): Finding[] => {
+  return listed.flat().flatMap((set): Finding[] => {
     const { name } = set.metadata;
     const why = reasonOf(set, syncing);
     const look = `kubectl get statefulset -n ${namespace} ${name}`;
@@ -31,7 +39,14 @@ function reasonOf(set: KubeObject, syncing: readonly KubeObject[]): string | und
   const then = 'the claims of the members that go are DELETED (whenScaled: Delete)';
   if (has > wants) return `scales down from ${has} to ${wants}, and ${then}`;
   const by = syncing.find((one) => differsIn(one, set));
-  return by && `differs from Git, and Application ${by.metadata.name} syncs it. If Git has fewer replicas, ${then}`;
+  if (!by) return undefined;
+  const { name } = by.metadata;
+  const last = fieldOf(by, 'status', 'operationState');
+  const hasFailed = ['Failed', 'Error'].includes(textAt(last, 'phase') ?? '');
+  const sync = hasFailed
+    ? `the last sync of Application ${name} has failed (${textAt(last, 'message') ?? ''})`
+    : `Application ${name} syncs it`;
+  return `differs from Git, and ${sync}. If a sync writes fewer replicas, ${then}`;
 }
 
 function isLeaving({ metadata }: KubeObject): boolean {
@@ -43,15 +58,20 @@ function deletesWhenScaled(set: KubeObject): boolean {
   return policy === 'Delete' && listAt(set, 'spec', 'volumeClaimTemplates').length > 0;
 }
 
-/** Without `selfHeal`, Argo CD syncs each commit once. Only Applications on this cluster are looked at, where they may be listed. */
-async function aboutToSync(kube: KubeReader): Promise<KubeObject[]> {
+async function applicationsOf(namespace: string, kube: KubeReader): Promise<KubeObject[]> {
   if ((await kube.resource(ARGO, 'Application')) === undefined) return [];
   const listed = kube.facts(ARGO, 'Application', {}, (one) => {
-    const heals = fieldOf(one, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
-    const isDue = isActing(one) && (heals || comparedCommits(one).join() !== appliedCommits(one).join());
-    return isDue || fieldOf(one, 'operation') ? [one] : [];
+    const places = [fieldOf(one, 'spec', 'destination'), ...listAt(one, 'status', 'resources')];
+    return places.some((place) => textAt(place, 'namespace') === namespace) ? [one] : [];
   });
   return (await unlessForbidden(listed, [])).flat();
+}
+
+/** Without `selfHeal`, Argo CD syncs each commit once. */
+function isAboutToSync(one: KubeObject): boolean {
+  const heals = fieldOf(one, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
+  const isDue = isActing(one) && (heals || comparedCommits(one).join() !== appliedCommits(one).join());
+  return isDue || Boolean(fieldOf(one, 'operation'));
 }
 
 function differsIn(application: KubeObject, { kind, metadata: { namespace, name } }: KubeObject): boolean {

@@ -17,3 +17,16 @@ it.each([
     );
   },
 );
+
+it('a controller that only reports the status has changed nothing back', async () => {
+  const managedFields = [
+    { manager: 'argocd-controller', time: '2026-11-20T10:00:00Z' },
+    { manager: 'kube-controller-manager', time: '2026-11-20T10:00:01Z', subresource: 'status' },
+  ];
+  const [type, metadata] = [
+    { apiVersion: 'apps/v1', kind: 'StatefulSet' },
+    { name: 'db', namespace: 'ops', managedFields },
+  ];
+  const world = stillWorld({ objects: [{ ...type, metadata }] });
+  expect(await otherWriterOf({ endpoint: 'cluster', ...type, ...metadata }, world)).toMatch(/^argocd-controller/);
+});

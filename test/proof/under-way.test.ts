@@ -49,3 +49,34 @@ it('a claim that a leaving member owns is no scratch space', async () => {
   const found = await look({ ...WELL, objects: (WELL.objects ?? []).map((one) => (one === claim ? owned : one)) });
   expect(found.map(({ text }) => text).join()).toContain('1 of 1 claims');
 });
+
+const TRACKED = { 'argocd.argoproj.io/tracking-id': 'shop:apps/StatefulSet:shop/queue' };
+const QUEUE = { kind: 'StatefulSet', name: 'queue', namespace: 'shop' };
+const EXTRA = { ...QUEUE, requiresPruning: true };
+
+it.each([
+  ['is listed for pruning', { labels: { instance: 'shop' } }, EXTRA, true, true],
+  ['has the mark, and is not compared yet', { annotations: TRACKED }, { ...QUEUE, name: 'other' }, true, true],
+  ['is in the source', { annotations: TRACKED }, QUEUE, true, false],
+  [
+    'says Prune=false',
+    { annotations: { ...TRACKED, 'argocd.argoproj.io/sync-options': 'Prune=false' } },
+    EXTRA,
+    true,
+    false,
+  ],
+  ['is of an Application that does not prune', { annotations: TRACKED }, EXTRA, false, false],
+  ['has only the name of one on another cluster', {}, EXTRA, true, false],
+])('the last look at a restored set that %s', async (_, metadata, listed, prune, doubts) => {
+  const found = await lookAt({ metadata, application: { ...syncs({ prune }), status: { resources: [listed] } } });
+  expect(wrongIn(found).join().includes('lacked StatefulSet shop/queue')).toBe(doubts);
+});
+
+it('a sync that has failed is not said to run', async () => {
+  const status = {
+    resources: [{ ...QUEUE, status: 'OutOfSync' }],
+    operationState: { phase: 'Failed', message: 'Forbidden' },
+  };
+  const found = await lookAt({ application: { ...syncs({ selfHeal: true }), status } });
+  expect(wrongIn(found).join()).toContain('has failed (Forbidden)');
+});

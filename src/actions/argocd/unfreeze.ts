@@ -187,7 +187,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (wanted.length === 0)
     return {
       effect: 'satisfied',
-      because: `nothing more to switch on for ${applications.length} Applications${leftStopped(applications.map(({ holders }) => holders))}`,
+      because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
       ...mindOf(seen.mind, byHandOnly(applications).mind, failedSyncs(applications)),
     };
   if (wanted.every(({ key }) => stuck.has(key))) return { ...blockedBy([...new Set(stuck.values())]), evidence };

@@ -20,7 +20,8 @@ export function alreadyThere(
       next: [
         'if what is on it is right, leave this step out',
         'if other members have lost their claims, on EBS: abort this run, and start the runbook namespace-deleted',
-        `if it is to go back to a backup: keep the volume (pv/retain), stop its pods, and delete the claim. Then name the backup when you resume: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
+        `if it is to go back to a backup: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
+        'then name the backup: --backup NAME',
       ],
     };
   if (inTheWay.length === 0)

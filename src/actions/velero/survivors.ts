@@ -179,7 +179,7 @@ function backToLines(backup: string | undefined, old: readonly PvFacts[]): strin
   if (backup === undefined || names.length === 0) return [];
   const save = `kubectl get pv ${names.join(' ')} -o yaml > ${names[0] ?? ''}.yaml`;
   return [
-    `to go back to backup ${backup} all the same, keep the disks, save their objects, and remove these: ${retainLine(...names)} && ${save} && kubectl delete pv ${names.join(' ')}`,
+    `to go back to backup ${backup} all the same, keep the disks, save their objects, and remove these. drctl may then stop once more at the disks, and you override that: ${retainLine(...names)} && ${save} && kubectl delete pv ${names.join(' ')}`,
   ];
 }
 

@@ -1,4 +1,4 @@
-import { deedsOf, type Deed } from '../../changes/deeds.ts';
+import { deedsOf, letsSync, type Deed } from '../../changes/deeds.ts';
 import { consequenceLines } from '../../engine/planning/foreseen.ts';
 import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -212,7 +212,9 @@ function harmlessText(steps: readonly PlannedStep[], stopsNothing: boolean): str
   const mayDelete = steps.some(
     ({ effect, envelope = [] }) => effect === 'unknown' && envelope.some(({ verbs }) => verbs.includes('delete')),
   );
-  const now = stopsNothing ? 'Deletes nothing, and stops no workload' : 'Deletes nothing';
+  const own = stopsNothing ? 'Deletes nothing, and stops no workload' : 'Deletes nothing';
+  const syncs = steps.some((step) => changesOf(step).some(letsSync));
+  const now = syncs ? 'What a sync deletes depends on Git. drctl itself deletes nothing' : own;
   if (steps.some(({ effect }) => effect === 'blocked')) return `${now}, apart from what is blocked`;
   return mayDelete ? `${now}, as far as it can be planned now. Later steps may, and ask first` : now;
 }
