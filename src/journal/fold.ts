@@ -168,7 +168,7 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
       return foldAnswer(draft, line, event);
     case 'step.ended': {
       const openQuestions = draft.openQuestions.filter(({ question }) => question.step !== event.step);
-      return foldStep({ ...draft, openQuestions }, line);
+      return foldStep({ ...draft, openQuestions, exceptions: withSkip(draft, event) }, line);
     }
     case 'changes.began':
       return foldStep(draft.undoing === undefined ? draft : withoutProof(draft), line);
@@ -234,6 +234,15 @@ function foldAnswer(
     openQuestions: draft.openQuestions.filter((one) => one.question.id !== event.id),
     exceptions: exception ? [...draft.exceptions, exception] : draft.exceptions,
   };
+}
+
+/** `--skip` answers no question. */
+function withSkip(
+  { exceptions, driver }: Draft,
+  { step, end, because }: JournalLine['event'] & { type: 'step.ended' },
+): Draft['exceptions'] {
+  if (end !== 'skipped' || exceptions.some((one) => one.step === step && one.what === 'skipped')) return exceptions;
+  return [...exceptions, { step, what: 'skipped', by: driver?.account ?? '', because }];
 }
 
 /** The answers that leave something other than the plain way. */

@@ -337,6 +337,7 @@ describe('resume', () => {
   it('skips a step that was left out on the command line, as an exception', async () => {
     const bench = new Bench(two());
     const result = await bench.run({ skip: { a: 'broken' } });
+    expect(bench.state().exceptions).toMatchObject([{ step: 'a', what: 'skipped' }]);
     expect(result).toMatchObject({ outcome: 'succeeded-with-exceptions' });
     expect([...bench.world.boxes.keys()]).toEqual(['b']);
   });
