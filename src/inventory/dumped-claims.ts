@@ -6,6 +6,7 @@ import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
 import { readManifests } from './manifests.ts';
 import { definedOf, type PvFacts, pvFactsOf } from './persistent-volume.ts';
+import { withSaved } from './saved-volumes.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /** The claim of a PersistentVolume of the manifests. A program or an operator may have made it. */
@@ -71,15 +72,22 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
 export async function dumpedVolumesOf(
   { namespace, manifests }: { readonly namespace?: string | undefined; readonly manifests?: string | undefined },
   world: ReadWorld,
-  { baseDir, choices }: Pick<Situation, 'baseDir' | 'choices'>,
+  situation: Pick<Situation, 'baseDir' | 'choices' | 'saved'>,
   { unpaired = false } = {},
 ): Promise<PvFacts[]> {
-  if (namespace === undefined || manifests === undefined) return [];
-  const files = await readManifests(world, manifests, baseDir).catch((error: unknown) => {
-    if (isDrctlError(error)) return [];
-    throw error;
-  });
-  const objects = files.map(({ object }) => object);
+  if (namespace === undefined) return [];
+  const { baseDir, choices } = situation;
+  const files =
+    manifests === undefined
+      ? []
+      : await readManifests(world, manifests, baseDir).catch((error: unknown) => {
+          if (isDrctlError(error)) return [];
+          throw error;
+        });
+  const objects = withSaved(
+    files.map(({ object }) => object),
+    situation,
+  );
   const named = new Set(
     dumpedClaimsIn(objects, namespace).flatMap((one) => (one.namespace === namespace ? one.volume : [])),
   );

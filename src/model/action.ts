@@ -30,6 +30,8 @@ export interface Situation extends Told {
   readonly overrides?: readonly Override[];
   /** The Changes that this step has made since the run last rested: at a question, or between two processes. */
   readonly justDone?: () => readonly Change[];
+  /** The manifests that Changes of this run have saved. */
+  readonly saved?: () => readonly NonNullable<Change['saves']>[];
 }
 
 /** One reason to be blocked that a person may know better about. `object` is as a person names it: `shop/data-0`. */

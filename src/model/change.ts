@@ -32,6 +32,8 @@ export interface Change {
   readonly onlyAsks?: true;
   /** It starts a program that the same step has stopped a moment ago. The program then does only what it would have done without that stop. */
   readonly endsPause?: true;
+  /** The manifest of its object, which is being deleted and may go after this Change. Later steps of the run get it. */
+  readonly saves?: JsonObject;
 }
 
 /** What follows from a Change: a controller deletes an object, somebody gets in, or an application starts without its data. */

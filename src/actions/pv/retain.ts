@@ -11,12 +11,15 @@ import { isChosenFor } from '../../inventory/choices.ts';
 import { dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { evidenceOf, inventoryOf } from '../../inventory/inventory.ts';
+import { toSave, withSaved } from '../../inventory/saved-volumes.ts';
 import { withSharers } from '../../inventory/survey.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
+import type { JsonObject } from '../../model/json.ts';
 import { nearestWord } from '../../model/nearest.ts';
 import { CANNOT_SEE, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { retainPv } from './retain-change.ts';
 import { showLine } from '../next.ts';
@@ -50,6 +53,10 @@ type Input = z.infer<typeof input>;
 interface Seen {
   /** Those asked for and all others over one of their volumes. */
   readonly volumes: readonly PvFacts[];
+  /** By name: the manifests of those that are being deleted. */
+  readonly leaving: ReadonlyMap<string, JsonObject>;
+  /** Those that this run has kept, and whose objects have gone since. */
+  readonly gone: readonly PvFacts[];
   /** Names that were asked for and are not there. */
   readonly missing: readonly string[];
   /** EC2 volumes that were made for claims of the namespace, where no PersistentVolume of it is left. */
@@ -66,7 +73,7 @@ interface Seen {
 
 /**
  * First action of any recovery (fact 1): with policy Delete the data is destroyed when the claim is deleted. This works on a
- * Terminating PV too. Its object may then disappear while its volume stays, so the evidence records what it was (fact 43).
+ * Terminating PV too. Its object may then disappear while its volume stays, so the Change saves it (fact 43).
  * The volumes keep policy Retain: drctl never sets Delete.
  */
 export const pvRetain = defineAction<ReadWorld, Input, Seen>({
@@ -82,8 +89,13 @@ export const pvRetain = defineAction<ReadWorld, Input, Seen>({
 
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const kube = world.kube(situation.endpoint);
+  const leaving = new Map<string, JsonObject>();
+  const read = (object: KubeObject): PvFacts => {
+    if (object.metadata.deletionTimestamp !== undefined) leaving.set(object.metadata.name, toSave(object));
+    return pvFactsOf(object);
+  };
   const [facts, selected] = await Promise.all([
-    kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
+    kube.facts('v1', 'PersistentVolume', {}, read),
     given.selector === undefined ? [] : kube.facts('v1', 'PersistentVolume', { labelSelector: given.selector }, nameOf),
   ]);
   const wanted = new Set(given.names ?? selected ?? []);
@@ -111,7 +123,16 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     seenInCloud(() => snapshotsOfNamespace(namespace, facts, world, situation));
   const volumes = withSharers(facts, chosen);
   const again = only && new Set(only);
+  const gone = withSaved([], situation)
+    .map(pvFactsOf)
+    .filter(
+      ({ name, claim }) => given.names?.includes(name) ?? (given.namespace ?? claim?.namespace) === claim?.namespace,
+    )
+    .filter(({ name }) => !facts.some((one) => one.name === name));
+  for (const { name } of gone) there.add(name);
   return {
+    leaving,
+    gone,
     loose: there.size > 0 ? 0 : disks.length,
     snapshots: isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace) : [],
     dumped: isAllGone ? (await dumpedVolumesOf(given, world, situation)).length : 0,
@@ -163,7 +184,7 @@ function nameOf(pv: KubeObject): string {
 
 function plan(
   given: Input,
-  { volumes, missing, again, loose, dumped, snapshots, meant }: Seen,
+  { volumes, leaving, gone, missing, again, loose, dumped, snapshots, meant }: Seen,
   { endpoint }: Situation,
 ): Planned {
   const evidence = [evidenceOf('Volumes in scope', inventoryOf({ volumes, claims: [], attachments: [], nodes: [] }))];
@@ -173,6 +194,12 @@ function plan(
       because: `no PersistentVolume called ${missing.join(', ')}`,
       next: [showLine('pv')],
       evidence,
+    };
+  if (volumes.length === 0 && gone.length > 0)
+    return {
+      effect: 'satisfied',
+      because: `${counted(gone.length, 'volume')} got policy Retain`,
+      ...mindOf(goneText(gone)),
     };
   if (volumes.length === 0 && loose > 0)
     return {
@@ -187,8 +214,8 @@ function plan(
       because: `${scopeOf(given)} matches no PersistentVolume: none is left to be kept. The manifests have ${counted(dumped, 'volume')}`,
     };
   if (volumes.length === 0 && !again) return nothingLeft(given, snapshots, meant);
-  const items = volumes.filter((pv) => pv.policy !== 'Retain').map((pv) => itemOf(pv, endpoint));
-  const mind = writtenBackText(volumes);
+  const items = volumes.filter((pv) => pv.policy !== 'Retain').map((pv) => itemOf(pv, endpoint, leaving.get(pv.name)));
+  const { mind } = mindOf(goneText(gone), writtenBackText(volumes));
   if (items.length === 0)
     return {
       effect: 'satisfied',
@@ -198,6 +225,16 @@ function plan(
   const because = `${items.length} of ${volumes.length} would not be kept`;
   const wrong = `${counted(items.length, 'volume')} ${items.length === 1 ? 'is not protected from the deletion of its claim' : 'are not protected from the deletion of their claims'}`;
   return { effect: 'changes', items, because, wrong, evidence, ...(mind !== undefined && { mind }) };
+}
+
+/** Another run does not have what this one has saved. */
+function goneText(gone: readonly PvFacts[]): string | undefined {
+  const each = gone.map(
+    ({ name, claim, handle, fsType }) => `${name} (${[claim?.name, handle, fsType].filter(Boolean).join(', ')})`,
+  );
+  return gone.length === 0
+    ? undefined
+    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. Only this run has saved it`;
 }
 
 /** Where a manifest has another policy, the next sync or apply sets that again: what drctl writes lasts until then. */
@@ -239,8 +276,13 @@ function scopeOf({ namespace, selector }: Input): string {
   return selector === undefined ? `namespace ${namespace ?? ''}` : `selector ${selector}`;
 }
 
-function itemOf(pv: PvFacts, endpoint: 'cluster' | 'argocd'): Item {
+function itemOf(pv: PvFacts, endpoint: 'cluster' | 'argocd', saves: JsonObject | undefined): Item {
   const of = pv.claim ? `volume of ${pv.claim.namespace}/${pv.claim.name}` : 'volume of no claim';
   const because = `${of}, ${pv.phase}${pv.terminating ? ', Terminating' : ''}, policy ${pv.policy}`;
-  return { key: pv.name, changes: [retainPv(pv, endpoint, because)], ready: 1, because };
+  return {
+    key: pv.name,
+    changes: [{ ...retainPv(pv, endpoint, because), ...(saves && { saves }) }],
+    ready: 1,
+    because,
+  };
 }

@@ -6,6 +6,7 @@ import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { namesPrimary, operatorOf } from '../../inventory/operators/index.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { readManifests } from '../../inventory/manifests.ts';
+import { withSaved } from '../../inventory/saved-volumes.ts';
 import { claimNamesIn } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
@@ -59,7 +60,10 @@ export async function wantedClaims(
   alsoIn: (objects: readonly KubeObject[]) => readonly string[] = () => [],
 ): Promise<WantedClaims> {
   const files = given.manifests === undefined ? [] : await readManifests(world, given.manifests, situation.baseDir);
-  const objects = files.map(({ object }) => object);
+  const objects = withSaved(
+    files.map(({ object }) => object),
+    situation,
+  );
   const databases = objects.filter(
     (one) => operatorOf(one) && (one.metadata.namespace ?? given.namespace) === given.namespace,
   );

@@ -35,6 +35,7 @@ export interface PlanContext extends Told {
   readonly overridesOf?: (step: string) => readonly Override[];
   /** As `justDone` in `Situation`, by step. */
   readonly justDoneIn?: (step: string) => readonly Change[];
+  readonly saved?: Situation['saved'];
 }
 
 /** What one look at a step found. `input` and `seen` are there when the action could look at all. */
@@ -143,6 +144,7 @@ function situationOf(instance: Instance, out: PlanContext): Situation {
     ...(out.beside !== undefined && { beside: out.beside }),
     ...toldOf(out),
     ...(out.overridesOf && { overrides: out.overridesOf(instance.id) }),
+    ...(out.saved && { saved: out.saved }),
     ...(justDoneIn && { justDone: () => justDoneIn(instance.id) }),
   };
 }

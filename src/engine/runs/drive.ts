@@ -26,6 +26,7 @@ import { DueTasks } from '../questions/due-tasks.ts';
 import { environmentIn, environmentOf, type Expressions } from '../planning/environment.ts';
 import { Holds } from '../steps/holds.ts';
 import { justDoneIn } from '../steps/just-done.ts';
+import { savedIn } from '../steps/saved.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { runLanes } from './lanes.ts';
 import type { PlanContext } from '../planning/look.ts';
@@ -93,6 +94,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       ...planContextOf(request),
       overridesOf: (step) => overridesIn(recorder.state, step),
       justDoneIn: (step) => justDoneIn(recorder.state, step, begunAfter),
+      saved: () => savedIn(recorder.state),
     },
     environment: () => environmentIn(recorder.state, base),
     executor: {
