@@ -13,6 +13,8 @@ export interface PvFacts {
   readonly phase: string;
   /** Since when, as the API says it: of a Released one, when its claim ended. */
   readonly phaseSince?: string;
+  /** Why it is Failed, as its status says. */
+  readonly failure?: string;
   readonly policy: string;
   readonly driver?: string;
   /** Normalised, so that two objects over one volume compare equal. */
@@ -94,6 +96,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
     capacityBytes: capacity === undefined ? undefined : bytesOf(capacity),
     claim: claimRefOf(pv),
     createdAt: pv.metadata.creationTimestamp,
+    failure: textAt(pv, 'status', 'message'),
     phaseSince: textAt(pv, 'status', 'lastPhaseTransitionTime'),
     claimMarks: claimMarksOf(pv.metadata.annotations?.[CLAIM_MARKS]),
     boundByController: pv.metadata.annotations?.[BOUND_BY_CONTROLLER],

@@ -178,7 +178,11 @@ function pvProblems({ pv, cloud }: OwnVolume, sharers: readonly PvFacts[]): Prob
       text: `${pv.name} is being deleted (held by ${pv.finalizers.join(', ') || 'nothing'}) and cannot be kept: its object must be made again under Retain once it is gone`,
     });
   // its deletion failed: where EC2 shows the disk, it is as good as any other, and is Available again once it is released
-  if (pv.phase === 'Failed' && !cloud) found.push({ code: 'failed', text: `${pv.name} is Failed` });
+  if (pv.phase === 'Failed' && !cloud)
+    found.push({
+      code: 'failed',
+      text: `${pv.name} is Failed${/^recycle failed/i.test(pv.failure ?? '') ? ' after Kubernetes has tried to EMPTY it (policy Recycle)' : ''}. A deletion that has failed may have removed a part of the files`,
+    });
   return found;
 }
 

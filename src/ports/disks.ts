@@ -50,6 +50,8 @@ export interface CloudSnapshot extends Noted {
   readonly isCopied?: true;
   /** The id of the snapshot of which it is a copy, where its description says so. */
   readonly copiedFrom?: string;
+  /** No disk can be made of it until somebody has brought it back from the archive. */
+  readonly isArchived?: true;
 }
 
 /** What is noted on a disk. Who copies its tags to a snapshot of it leaves the same there. */

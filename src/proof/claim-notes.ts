@@ -91,13 +91,15 @@ function asOf(claims: readonly ClaimFacts[], at: Indexed): string {
     const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, backupEndOf(claim, at)];
     // the claim may come from one backup, and its disk from an older snapshot
     const time = taken ?? ended;
-    return time ? [{ time, what: ended && disk?.tags[STEP_TAG] === undefined ? 'backup' : 'snapshot' }] : [];
+    const isCopy = taken !== undefined && at.sources.get(disk?.id ?? '')?.disk === undefined;
+    return time ? [{ time, isCopy, what: ended && disk?.tags[STEP_TAG] === undefined ? 'backup' : 'snapshot' }] : [];
   });
   const [oldest] = times.map(({ time }) => time).toSorted();
   const from = [...new Set(times.map(({ what }) => (times.length === 1 ? `a ${what}` : `${what}s`)))].join(' and ');
+  const older = times.some(({ isCopy }) => isCopy) ? ' or older (a copy has the time of the copying)' : '';
   return oldest === undefined
     ? ''
-    : `; ${counted(times.length, 'volume')} made from ${from}, the oldest of ${oldest.slice(0, 16)}Z: what was written later is not there`;
+    : `; ${counted(times.length, 'volume')} made from ${from}, the oldest of ${oldest.slice(0, 16)}Z${older}: what was written later is not there`;
 }
 
 /** Their PersistentVolumes were made again over disks that bear the claim's name, and another cluster may have such a claim too. */

@@ -52,7 +52,11 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
   const other = `${newest.id} of ${newest.startTime.slice(0, 16)}Z`;
   if (disk.snapshotId !== undefined) {
     const isNewer = Date.parse(newest.startTime) > Date.parse(at.sources.get(disk.id)?.taken ?? '');
-    return isNewer ? doubt(`made from ${disk.snapshotId}. Snapshot ${other} has newer data of this claim`) : undefined;
+    return isNewer
+      ? doubt(
+          `made from ${disk.snapshotId}. Snapshot ${other} ${newest.isCopied ? 'may have' : 'has'} newer data of this claim`,
+        )
+      : undefined;
   }
   // people give the time at which they noticed, or that of a second deletion
   const then =

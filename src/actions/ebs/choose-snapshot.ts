@@ -17,7 +17,7 @@ export interface Choice {
   readonly several?: readonly CloudSnapshot[];
   /** Where none is known to be from before: those taken since, of a volume whose age nothing tells. */
   readonly unsure?: readonly CloudSnapshot[];
-  /** It is the right one, and EC2 has not completed it yet. `several` then has the newest whole one, if there is any. */
+  /** It is the right one, and EC2 has not completed it yet, or has archived it. `several` then has the newest whole one, if there is any. */
   readonly pending?: CloudSnapshot;
   /** The one volume that is left, where those were taken of another one. */
   readonly disk?: CloudVolume;
@@ -32,15 +32,17 @@ export interface Choice {
  * person can tell.
  */
 export function choiceFor(claim: ExpectedClaim, all: readonly OwnedSnapshot[], situation: Situation): Choice {
-  const among = (...states: string[]): Choice =>
-    choiceAmong(
-      claim,
-      all.filter(({ snapshot }) => claimIn(snapshot)?.name === claim.name && states.includes(snapshot.state)),
-      situation,
-    );
-  const choice = among('completed', 'pending');
-  if (choice.only?.state !== 'pending') return choice;
-  const { only: whole } = among('completed');
+  const own = all.filter(
+    ({ snapshot }) => claimIn(snapshot)?.name === claim.name && ['completed', 'pending'].includes(snapshot.state),
+  );
+  const isReady = ({ state, isArchived }: CloudSnapshot): boolean => state === 'completed' && !isArchived;
+  const choice = choiceAmong(claim, own, situation);
+  if (!choice.only || isReady(choice.only)) return choice;
+  const { only: whole } = choiceAmong(
+    claim,
+    own.filter(({ snapshot }) => isReady(snapshot)),
+    situation,
+  );
   return { claim, pending: choice.only, ...(whole && { several: [whole] }) };
 }
 
@@ -62,7 +64,26 @@ function choiceAmong(claim: ExpectedClaim, own: readonly OwnedSnapshot[], { impa
     return { claim, ...(unsure.length > 0 && { unsure }) };
   }
   const isStrange = !isSure && only.clusters.length > 0;
-  return newest.length > 1 || isStrange ? { claim, several: newest } : { claim, only };
+  const several = [...new Set([...newest, ...copiesBeside(only, snapshots)])].toSorted((a, b) =>
+    b.startTime.localeCompare(a.startTime),
+  );
+  return several.length > 1 || isStrange ? { claim, several } : { claim, only };
+}
+
+/** No schedule copies more often (Amazon Data Lifecycle Manager and AWS Backup: once an hour). */
+const ONE_BATCH = 30 * 60_000;
+
+/** Copies that may have newer data. The time of a copy is that of the copying: it gives an order only among those that a schedule makes. */
+function copiesBeside(best: CloudSnapshot, all: readonly CloudSnapshot[]): CloudSnapshot[] {
+  const since = Date.parse(best.startTime) - (best.isCopied ? ONE_BATCH : 0);
+  return all
+    .filter(({ isCopied, startTime }) => isCopied && Date.parse(startTime) > since)
+    .filter(({ copiedFrom }) => !all.some(({ id }) => id === copiedFrom));
+}
+
+/** As a person compares it: `of 2026-11-20T03:00:00Z`, or `copied at …`. */
+function dateOf({ isCopied, startTime }: CloudSnapshot): string {
+  return `${isCopied ? 'copied at' : 'of'} ${startTime}`;
 }
 
 /**
@@ -97,7 +118,7 @@ export function snapshotTable(title: string, rows: readonly (readonly [ExpectedC
     rows: rows.map(([{ name }, one]) => [
       name,
       one.id,
-      one.startTime,
+      one.isCopied ? `before ${one.startTime}` : one.startTime,
       one.isCopied ? 'not known' : one.volumeId,
       one.clusters.join(', ') || 'not said',
     ]),
@@ -118,14 +139,14 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
     : strange.length > 0
       ? `the only snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
       : others.length > 0
-        ? `snapshots of ${several.length} volumes could be those of ${of}`
+        ? severalText(several, of)
         : `the only snapshot of ${of} was copied here after the disaster began: from when its data is, nobody can tell`;
   return {
     effect: 'blocked',
     because: `${why}${unclear.length > 1 ? ` (and ${unclear.length - 1} more claims)` : ''}`,
     next: [
       ...strange.slice(0, 1).map((name) => `if it does, name that one: --lost-cluster ${name}`),
-      ...several.map((one) => `if the snapshot of ${one.startTime} is right: --choose ${of}=${one.id}`),
+      ...several.map((one) => `if the snapshot ${dateOf(one)} is right: --choose ${of}=${one.id}`),
       ...(disk ? [`if the volume is right, made at ${disk.createTime}: --choose ${of}=${disk.id}`] : []),
     ],
     lasting: true,
@@ -136,6 +157,12 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
       ),
     ],
   };
+}
+
+function severalText(several: readonly CloudSnapshot[], of: string): string {
+  return several.some(({ isCopied }) => isCopied)
+    ? `${several.length} snapshots could have the newest data of ${of}. The time of a copy does not tell the age of its data`
+    : `snapshots of ${several.length} volumes could be those of ${of}`;
 }
 
 function leftText(
@@ -152,12 +179,19 @@ function leftText(
 }
 
 /** A snapshot has the data of the moment at which it began, and can take hours to complete (EC2 docs, "Create Amazon EBS snapshots"). */
-function waitFor({ id, startTime, progress }: CloudSnapshot, of: string, older: readonly CloudSnapshot[]): Planned {
+function waitFor(
+  { id, startTime, progress, isArchived }: CloudSnapshot,
+  of: string,
+  older: readonly CloudSnapshot[],
+): Planned {
+  const state = isArchived ? 'is in the archive' : `is not complete yet${progress ? ` (${progress})` : ''}`;
   return {
     effect: 'blocked',
-    because: `the newest snapshot of ${of}, ${id} of ${startTime.slice(0, 16)}Z, is not complete yet${progress ? ` (${progress})` : ''}`,
+    because: `the newest snapshot of ${of}, ${id} of ${startTime.slice(0, 16)}Z, ${state}`,
     next: [
-      `wait for it, then go on: aws ec2 wait snapshot-completed --snapshot-ids ${id}`,
+      isArchived
+        ? `bring it back, which can take 72 hours: aws ec2 restore-snapshot-tier --snapshot-id ${id} --temporary-restore-days 7`
+        : `wait for it, then go on: aws ec2 wait snapshot-completed --snapshot-ids ${id}`,
       ...older.map((one) => `or give up what was written after ${one.startTime}: --choose ${of}=${one.id}`),
     ],
     lasting: true,

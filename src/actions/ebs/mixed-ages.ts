@@ -1,7 +1,7 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
-import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
 import { siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
@@ -52,7 +52,6 @@ export function mixedAges(
     ...all.slice(0, 1).map(({ because }) => because),
     ...databases.flatMap(archiveText),
     ...(all.length > 0 ? [] : memberText(restored, kept, objects)),
-    ...[untriedText(databases) ?? []].flat(),
   ];
   const open = all.filter(({ claim }) => claim.chosen === undefined);
   const [first] = open;
@@ -137,7 +136,7 @@ function staleLeader(database: KubeObject, one: Restored, kept: readonly Kept[])
 function factsOf(database: KubeObject, one: Restored, other: Kept): string {
   const { claim, snapshot } = one;
   return [
-    `${claim.namespace}/${claim.name} would get a snapshot of ${snapshot.startTime}, and ${other.name} still has its disk`,
+    `Claim ${claim.namespace}/${claim.name} has a snapshot of ${snapshot.startTime}, and ${other.name} still has its disk`,
     ...(isBefore(other, one)
       ? [`That disk lost its claim at ${other.releasedAt ?? ''}, BEFORE the snapshot, and may have the older data`]
       : []),
@@ -152,7 +151,7 @@ function isBefore({ releasedAt = '' }: Kept, { snapshot }: Restored): boolean {
 function archiveText(database: KubeObject): string[] {
   return operatorOf(database)?.mayArchive?.(database)
     ? [
-        `${database.kind} ${database.metadata.name} may have NEWER data in its WAL archive, which drctl does not read. Restore from that, or copy it first: the old database may write over it`,
+        `${database.kind} ${database.metadata.name} may have NEWER data in its WAL archive, which drctl does not read. Restore from that, or keep a copy: the old database may write over it`,
       ]
     : [];
 }

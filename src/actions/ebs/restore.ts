@@ -6,7 +6,7 @@ import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
 import { isRestoredByStep } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
-import { operatorOf } from '../../inventory/operators/index.ts';
+import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { laterCopies } from '../../inventory/later-life.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
 import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
@@ -46,6 +46,7 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
+import { lateText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { mixedAges } from './mixed-ages.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
@@ -229,6 +230,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     ...unsaidText(snapshots),
     ...guessed,
     ...unencryptedText(found, seen.classes),
+    ...[untriedText(seen.objects) ?? []].flat(),
   ]
     .map((text) => `. ${text}`)
     .join('');
@@ -248,28 +250,6 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       ),
     ],
   };
-}
-
-/** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */
-function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation): string[] {
-  const [first, ...others] = used.filter(({ startTime }) => isMadeAfter(startTime, impactAt));
-  const which = others.length === 0 ? `${first?.id} was` : `${first?.id} and ${others.length} more were`;
-  return first
-    ? [
-        `${which} taken after the incident start. If data was damaged by then, say no and name an older snapshot: --choose NAMESPACE/CLAIM=SNAPSHOT`,
-      ]
-    : [];
-}
-
-/** Staging may have claims of the same names, and often neither cluster's tags say whose they are. */
-function unsaidText(used: readonly CloudSnapshot[]): string[] {
-  const unsaid = used.filter(({ clusters }) => clusters.length === 0);
-  const [first] = unsaid;
-  if (!first) return [];
-  const more = unsaid.length === 1 ? '' : ` and ${unsaid.length - 1} more`;
-  return [
-    `No tag names the cluster of ${first.id}${more}. If others use this account, make sure that none of them has such a claim`,
-  ];
 }
 
 /** Claims that have no volume from before the disaster, and what becomes of their data. */
@@ -309,8 +289,14 @@ function lookThrough(
   const used = [...seen.snapshots, ...seen.moved]
     .map(({ snapshot }) => snapshot)
     .filter(({ id }) => made.includes(id) || found.some(({ snapshot }) => snapshot.id === id));
+  const claims = new Map(seen.expected.map((claim) => [claim.name, claim]));
+  const restored = used.flatMap((snapshot) => {
+    const claim = claims.get(claimIn(snapshot)?.name ?? '');
+    return claim ? { claim, snapshot } : [];
+  });
   const texts = [
     ...sinceText(used),
+    ...mixedAges(restored, oldDisksIn(seen.survey, situation), seen, situation).warnings,
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, seen, situation)),
   ];
@@ -371,13 +357,6 @@ function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation:
     : [];
 }
 
-function sinceText(used: readonly CloudSnapshot[]): string[] {
-  const [oldest] = used.map(({ startTime }) => startTime).toSorted();
-  if (oldest === undefined) return [];
-  const what = used.length === 1 ? '1 claim after its snapshot' : `${used.length} claims after their snapshots`;
-  return [`What was written to ${what} is lost; the oldest was taken at ${oldest.slice(0, 16)}Z`];
-}
-
 function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation): Item {
   const { namespace, name } = claim;
   const tags = {
@@ -388,7 +367,7 @@ function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation):
   };
   // the same in the plan that was reviewed, another one after the next disaster
   const token = shortDigest(digestOf([situation.address, situation.impactAt ?? '', namespace, name, snapshot.id]));
-  const because = `for claim ${namespace}/${name}, as it was at ${snapshot.startTime}`;
+  const because = `for claim ${namespace}/${name}, as it was ${snapshot.isCopied ? 'before' : 'at'} ${snapshot.startTime}`;
   const change = volumeFromSnapshot({ snapshotId: snapshot.id, zone, tags, token, because });
   return { key: name, changes: [change], ready: 1, because };
 }

@@ -174,6 +174,7 @@ function snapshotOf(one: Snapshot): CloudSnapshot {
     startTime: one.StartTime?.toISOString() ?? '',
     ...notedIn(tagsOf(one.Tags)),
     ...(NO_VOLUME.test(one.VolumeId ?? '') && { isCopied: true }),
+    ...(one.StorageTier === 'archive' && { isArchived: true }),
     ...(copiedFrom !== undefined && { copiedFrom }),
     ...(one.Encrypted !== undefined && { encrypted: one.Encrypted }),
     ...(one.Progress !== undefined && { progress: one.Progress }),

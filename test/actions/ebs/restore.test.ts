@@ -270,7 +270,7 @@ describe('ebs/restore never takes a stranger for the newest', () => {
   it('does not take copies for those of one volume: EC2 gives all of them the same', async () => {
     const copied = { volumeId: 'vol-ffffffff', isCopied: true } as const;
     const snapshots = [{ ...own, ...copied }, snapshot('snap-late', 'data-kafka-0', '2026-11-20T11:00:00Z', copied)];
-    expect(restored(await planWith({ snapshots }))).toEqual(['snap-own']);
+    expect(blockedBecause(await planWith({ snapshots }))).toMatch(/=snap-late[^]*=snap-own/);
   });
 
   it('asks where a newer one names no cluster, and an older one names this', async () => {
@@ -286,7 +286,7 @@ describe('ebs/restore never takes a stranger for the newest', () => {
       return { ...one, tags: { ...one.tags, CSIVolumeName: pv } };
     };
     const two = [copy('snap-a', '2026-11-20T03:00:00Z', 'pvc-a'), copy('snap-b', '2026-11-20T04:00:00Z', 'pvc-b')];
-    expect(blockedBecause(await planWith({ snapshots: two }))).toContain('snapshots of 2 volumes');
+    expect(blockedBecause(await planWith({ snapshots: two }))).toContain('2 snapshots could have');
     const late = [copy('snap-late', '2026-11-20T11:00:00Z', 'pvc-a')];
     expect(JSON.stringify(await planWith({ snapshots: late }))).toContain('--choose shop/data-kafka-0=snap-late');
   });

@@ -145,7 +145,7 @@ describe('a snapshot beside a newer disk', () => {
     [{}, false],
   ])('tells of the WAL archive of a Cluster with %j: %s', async (spec, tells) => {
     const planned = await planIn(ebsRestore, INPUT, world([resource(CNPG, 'db', spec)], [], ['db-1']), { impactAt });
-    expect(JSON.stringify(planned).includes('WAL archive')).toBe(tells);
+    expect('lost' in planned && planned.lost?.includes('WAL archive')).toBe(tells);
   });
 
   const volumeClaimTemplates = ['data', 'log'].map((name) => ({ metadata: { name } }));
