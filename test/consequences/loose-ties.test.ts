@@ -57,6 +57,7 @@ describe('a volume that names a Pending claim', () => {
   test.each([
     ['the claim is deleted', deleting(claim)],
     ['its namespace is deleted', deleting(make('v1 Namespace shop'))],
+    ['a node is chosen', patching(claim, { metadata: { annotations: { 'volume.kubernetes.io/selected-node': 'a' } } })],
     ['its pod starts', scaling(web, 0, 1)],
     ['its class is made', applying(make('storage.k8s.io/v1 StorageClass fast'), true)],
     ['the claim names another volume', patching(claim, { spec: { volumeName: 'other' } })],

@@ -93,10 +93,13 @@ export const argocdUnfreeze = defineAction<ReadWorld, Input, Seen>({
   plan,
 });
 
+const AT_HUB = 'the target names an Argo CD on another cluster. To unfreeze that one, give the step "at: argocd"';
+
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const now = targetTime(world);
+  const ofHub = world.kube(situation.endpoint) === world.kube('argocd') ? undefined : AT_HUB;
   if (!(await isInstalled(world, situation)))
-    return { unfinished: {}, anywhere: [], blank: [], now, ...(only && { only }) };
+    return { mind: ofHub, unfinished: {}, anywhere: [], blank: [], now, ...(only && { only }) };
   const { survey, mind } = withoutStillNeeded(
     await surveyArgo(world.kube(situation.endpoint), given, situation),
     given.applications,
@@ -150,7 +153,8 @@ async function blankAmong(
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey, unfinished, anywhere, only } = seen;
-  if (!survey) return { effect: 'satisfied', because: 'Argo CD is not installed on this cluster' };
+  if (!survey)
+    return { effect: 'satisfied', because: 'Argo CD is not installed on this cluster', ...mindOf(seen.mind) };
   const { applications, sets } = survey;
   const paused = cutShort(survey, situation);
   if (paused) return paused;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isCustom } from '../../inventory/custom-kinds.ts';
-import { numberAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -29,7 +29,13 @@ export function mayEndStall({ object, before, after }: Change): boolean {
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
   if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
-  return Object.keys(after).some((field) => field !== 'metadata');
+  return Object.keys(after).some((field) => field !== 'metadata') || ordersIn(after).length > 0;
+}
+
+/** By such annotations a claim gets a volume: `selected-node`, `storage-class`, `storage-provisioner`. */
+function ordersIn(object: unknown): unknown[] {
+  const annotations = Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {});
+  return annotations.filter(([key]) => /^volume\.(?:beta\.)?kubernetes\.io\//.test(key));
 }
 
 /**
@@ -105,7 +111,7 @@ function contentOf({ object }: Thing): unknown {
   if (object.kind === 'PersistentVolume')
     return ['name', 'uid'].map((field) => textAt(object, 'spec', 'claimRef', field));
   const { metadata: _, ...content } = object;
-  return content;
+  return [content, ordersIn(object)];
 }
 
 /** It has pods of an older template, or more than it wants. */
