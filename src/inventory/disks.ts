@@ -8,6 +8,7 @@ import { claimFactsOf } from './claim.ts';
 import { isChosenFor } from './choices.ts';
 import { clusterNamesOf, diskOwnerOf, type ClusterNames, type DiskOwner } from './disk-owner.ts';
 import { pvFactsOf, type PvFacts } from './persistent-volume.ts';
+import { withSaved } from './saved-volumes.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 import { claimsByContent, csiObjects } from './volume-snapshots.ts';
 
@@ -53,14 +54,17 @@ export interface NamespaceDisks {
 export async function disksOfNamespace(
   namespace: string,
   world: ReadWorld,
-  { endpoint, cluster, impactAt, choices }: Situation,
+  situation: Situation,
   only?: readonly string[],
 ): Promise<NamespaceDisks> {
+  const { endpoint, cluster, impactAt, choices } = situation;
   const kube = world.kube(endpoint);
-  const [pvs, asked] = await Promise.all([
+  const [live, asked] = await Promise.all([
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     kube.facts('v1', 'PersistentVolumeClaim', { namespace }, (claim) => claimFactsOf(claim).volumeName),
   ]);
+  const saved = withSaved([], situation).map(pvFactsOf);
+  const pvs = [...live, ...saved.filter(({ handle }) => !live.some((one) => one.handle === handle))];
   const own = new Map(
     pvs.flatMap((pv) => {
       const id = ec2VolumeIdOf(pv.handle);

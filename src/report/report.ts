@@ -194,7 +194,7 @@ function stepOf(step: StepState, state: RunState): ReportedStep {
     peopleMs: own.reduce((sum, one) => sum + Date.parse(one.at) - Date.parse(one.askedAt), 0),
     changes: step.changes.filter(({ outcome }) => outcome === 'done' || outcome === 'settled-done').length,
     unknown: step.changes.filter(({ outcome }) => outcome === undefined || outcome === 'unknown').length,
-    because: redact(step.regressed ?? step.because),
+    because: redact(step.regressed ?? `${step.because}${step.mind === undefined ? '' : `. NOTE: ${step.mind}`}`),
   };
 }
 

@@ -226,6 +226,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const snapshots = found.map(({ snapshot }) => snapshot);
   const unsaid = [
     ...ages.warnings,
+    ...(snapshots.some(({ isCopied }) => isCopied) ? sinceText(snapshots) : []),
     ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
     ...guessed,

@@ -343,7 +343,7 @@ function askWhich({ claim }: Match, names: readonly string[], { dumped }: Seen):
 function manifestOf(
   { claim, live }: Match,
   { disk, dump }: Bare,
-  { classes, databases, manifests, earlier }: Seen,
+  { classes, databases, manifests, dumped, earlier }: Seen,
   taken: ReadonlySet<string>,
 ) {
   if (dump) return keptOf(dump, claim);
@@ -359,7 +359,8 @@ function manifestOf(
     ...(claim.volumeMode === undefined && volumeMode !== undefined && { volumeMode }),
     ...(claim.storageClass === undefined && storageClass !== undefined && { storageClass }),
   };
-  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, earlier.get(claim.name));
+  const was = claim.chosen === undefined ? undefined : dumped.find((one) => pvFactsOf(one).handle === disk.id);
+  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, was ?? earlier.get(claim.name));
 }
 
 function itemOf({ claim }: Match, manifest: KubeObject, { endpoint }: Situation): Item {

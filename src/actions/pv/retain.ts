@@ -234,7 +234,7 @@ function goneText(gone: readonly PvFacts[]): string | undefined {
   );
   return gone.length === 0
     ? undefined
-    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. Only this run has saved it`;
+    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. Only this run has saved it: for another run, put such a PersistentVolume among the manifests`;
 }
 
 /** Where a manifest has another policy, the next sync or apply sets that again: what drctl writes lasts until then. */
@@ -260,7 +260,7 @@ function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: s
       lasting: 'name',
       next: [
         showLine('pv'),
-        'see all disks of the region: drctl volumes',
+        'see the disks that a PersistentVolume or the tags of a claim name: drctl volumes',
         'if the runbook has a later step that finds disks without a PersistentVolume, leave this one out: --skip STEP --because "…"',
       ],
     };

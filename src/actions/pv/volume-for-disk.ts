@@ -12,7 +12,7 @@ const EBS_CSI = 'ebs.csi.aws.com';
 /**
  * The PersistentVolume of a disk, as its provisioner made it. The disk tells size and zone. Filesystem or block, class, mount options
  * and access modes are not in its tags: the claim's manifest and its class say them, or nobody does, and the text says what is missing.
- * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a dump of the claim's volume on another disk:
+ * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a dump of a volume on this disk, or on the claim's last one:
  * a copy of that disk has its filesystem, whatever the class says today.
  */
 export function volumeForDisk(
@@ -25,7 +25,8 @@ export function volumeForDisk(
   const { namespace, name } = claim;
   // every claim that anybody wrote says how it is accessed
   if (!claim.accessModes) return `whether ${namespace}/${name} has a filesystem, and of which class it is`;
-  const was = earlier && disk.snapshotId !== undefined ? pvFactsOf(earlier) : undefined;
+  const known = earlier && pvFactsOf(earlier);
+  const was = disk.snapshotId !== undefined || known?.handle === disk.id ? known : undefined;
   // a volume that was written by hand needs no class
   const byHand = was?.driver !== undefined &&
     was.storageClass === claim.storageClass && {

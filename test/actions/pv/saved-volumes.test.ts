@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { pvRetain } from '../../../src/actions/pv/retain.ts';
 import { ec2Volume, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -24,6 +25,8 @@ it.each([
       mind: expect.stringContaining(`${volumeHandle}, xfs`) as string,
     });
   expect(await planIn(pvRetain, { namespace: 'blog' }, after, run)).toMatchObject({ effect: 'blocked' });
+  const marked = await planIn(ebsMark, { namespace: 'shop', state: 'held' }, after, run);
+  expect(marked.effect === 'changes').toBe(volumeHandle === 'vol-0');
   const made = changesIn(await planIn(pvRebuild, { namespace: 'shop', claims: ['files'] }, after, run));
   expect(made).toMatchObject([{ after: { spec: { csi, persistentVolumeReclaimPolicy: 'Retain' } } }]);
 });
