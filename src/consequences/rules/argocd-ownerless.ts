@@ -15,7 +15,11 @@ export function ownerless(event: ObjectEvent, prunes: (application: Thing) => bo
     view.ofKind('argoproj.io', 'Application').flatMap((one): Reaction[] => {
       // a set that it has deployed without the annotation shows how this Argo CD tracks
       const isByLabel = event.was !== undefined && trackedBy(event.was) === undefined && lists(one, event.was);
-      const isTracked = isByLabel || trackedBy(thing) !== undefined || goesByLabel(view, event.was);
+      // one with the annotation was in the source: only a comparison tells that it has left
+      const isTracked =
+        trackedBy(thing) === undefined
+          ? isByLabel || goesByLabel(view, event.was)
+          : listAt(one.object, 'status', 'resources').length > 0;
       const isEnding = one.object.metadata.deletionTimestamp !== undefined && cascades(one);
       const deletes = isEnding ? !isKept(thing, 'Delete') : prunes(one) && !isKept(thing, 'Prune');
       if (!deletes || !isTracked || !marks(one, thing, view) || lists(one, thing)) return [];
