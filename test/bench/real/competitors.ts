@@ -41,6 +41,8 @@ export async function drctl(cluster: ClusterAccess, laid: Laid, action: 'pv/rebi
       dir,
       '--target',
       'real',
+      // else the volumes that were just laid count as new, and the last look doubts them
+      `--incident-start=${new Date(began).toISOString()}`,
       '--yes',
       '--json',
       '--progress',
