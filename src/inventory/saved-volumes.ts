@@ -17,7 +17,7 @@ export function toSave({ metadata, spec }: KubeObject): JsonObject {
   };
 }
 
-/** The manifests, and the volumes that this run has saved and that they do not have. */
+/** The manifests, and the volumes that runs have saved and that they do not have. */
 export function withSaved(manifests: readonly KubeObject[], { saved }: Pick<Situation, 'saved'>): KubeObject[] {
   const all = new Map(((saved?.() ?? []) as unknown as KubeObject[]).map((one) => [one.metadata.name, one]));
   for (const { kind, metadata } of manifests) if (kind === 'PersistentVolume') all.delete(metadata.name);

@@ -3,13 +3,17 @@ import type { Clock } from '../ports/clock.ts';
 
 /** `20261121-0619-namespace-deleted-x7k2`: it can be read aloud over the phone. It tells the minute, not the second. */
 export function newRunId(runbook: string, clock: Pick<Clock, 'now'>): string {
-  const [date, time] = new Date(clock.now()).toISOString().split('T') as [string, string];
   const name = runbook
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replaceAll(/^-|-$/g, '')
     .slice(0, 60);
-  return [date.replaceAll('-', ''), time.slice(0, 5).replace(':', ''), name || 'run', suffix()].join('-');
+  return [minuteAt(clock.now()), name || 'run', suffix()].join('-');
+}
+
+/** How the id of a run begins that is opened at this time, in milliseconds since the epoch. */
+export function minuteAt(time: number): string {
+  return new Date(time).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').replace('T', '-');
 }
 
 /** `20261121-0619`: the minute in which the run began. */

@@ -29,7 +29,7 @@ export async function earlierRunOf(
 }
 
 /** Reads one minute at a time, and each minute whole: only the journals tell the order within it. */
-async function* newestFirst(store: Pick<RunStore, 'runs' | 'read'>, most: number): AsyncGenerator<RunState> {
+export async function* newestFirst(store: Pick<RunStore, 'runs' | 'read'>, most: number): AsyncGenerator<RunState> {
   const runs = await store.runs();
   for (const minute of new Set(runs.toReversed().slice(0, most).map(minuteOf))) {
     const read = runs

@@ -46,6 +46,7 @@ export async function planWith(session: Session, tools: Toolbox, identity?: Iden
       foresight: tools.foresight,
       store: await tools.store(),
       baseDir: session.baseDir,
+      savedEarlier: session.savedEarlier,
       ...toldOf(session),
       ...(last && { last }),
     },

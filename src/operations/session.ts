@@ -11,6 +11,7 @@ import type { DriveRequest } from '../engine/runs/drive.ts';
 import type { SourceFile } from '../ports/read-world.ts';
 import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { actionOf } from '../engine/planning/look.ts';
+import { savedEarlier } from './saved-earlier.ts';
 import { assertRegion } from './region.ts';
 import { impactByTarget, type GivenImpact, type ImpactByTarget } from './impact.ts';
 import type { OpenWorld, Toolbox } from './toolbox.ts';
@@ -25,6 +26,8 @@ export interface Session extends Told {
   /** Path to text of every manifest file, as pinned for this session. */
   readonly manifests: Readonly<Record<string, string>>;
   readonly baseDir: string;
+  /** PersistentVolumes that other runs have saved. */
+  readonly savedEarlier: readonly JsonObject[];
   /** What a person should know of the times in it. */
   readonly warning?: string;
 }
@@ -34,6 +37,7 @@ export interface SessionRequest extends GivenImpact, ToldOfDisks {
   readonly parameters: JsonObject;
   readonly target: Target;
   readonly baseDir: string;
+  /** The id of the run, where there is one. */
   readonly userAgent?: string;
   /** Manifests as a run has pinned them, by path: they go before the files. */
   readonly pinned?: Readonly<Record<string, string>>;
@@ -43,6 +47,12 @@ export interface SessionRequest extends GivenImpact, ToldOfDisks {
 export async function openSession(request: SessionRequest, tools: Toolbox): Promise<Session> {
   assertBackupIsUsed(request, tools);
   assertChoicesAreRead(request, tools);
+  const asked = {
+    cluster: request.target.pinned?.cluster.kubeSystemUid,
+    run: request.userAgent,
+    now: tools.clock.now(),
+  };
+  const saved = await savedEarlier(asked, await tools.store());
   const pinned = new Map<string, string>(Object.entries(request.pinned ?? {}));
   const opened = await tools.openWorld(request.target, {
     pinned,
@@ -54,6 +64,7 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
     target: request.target,
     opened,
     baseDir: request.baseDir,
+    savedEarlier: saved,
     ...toldSince({}, request),
   };
   let impact: ImpactByTarget;
@@ -178,6 +189,7 @@ export async function driveRequestOf(session: Session, options: DriveOptions, to
     prover: tools.prover,
     standing: options.standing,
     baseDir: session.baseDir,
+    savedEarlier: session.savedEarlier,
     skip: options.skip,
     ...(options.overrides && {
       given: { guards: new Set(options.overrides.guards), because: options.overrides.because },

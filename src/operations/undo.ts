@@ -40,6 +40,7 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
         target,
         opened: world,
         manifests: {},
+        savedEarlier: [],
         baseDir: baseDirOf(opened.options) ?? pinned.baseDir,
         ...toldOf(opened),
       },

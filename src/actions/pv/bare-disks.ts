@@ -95,7 +95,7 @@ export function barestOf(
   const dumps = dumped.flatMap((dump): Bare[] => {
     const { claim: of, handle } = pvFactsOf(dump);
     const isOwn = of
-      ? of.namespace === claim.namespace && of.name === claim.name
+      ? of.namespace === claim.namespace && (of.name === claim.name || dump.metadata.name === chosen)
       : dump.metadata.name === claim.wasOn || (chosen !== undefined && isNamed(asCandidate({ dump }), chosen));
     if (!isOwn) return [];
     const disk = cloud?.volumes.find(({ id }) => id === handle);
@@ -181,5 +181,5 @@ export function keptOf(dump: KubeObject, { namespace, name }: ExpectedClaim): Ku
   const stripped = strippedOf(dump);
   const { spec } = stripped as unknown as { readonly spec: object };
   const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name };
-  return { ...stripped, spec: { claimRef, ...spec, persistentVolumeReclaimPolicy: 'Retain' } };
+  return { ...stripped, spec: { ...spec, claimRef, persistentVolumeReclaimPolicy: 'Retain' } };
 }

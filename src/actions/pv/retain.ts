@@ -227,14 +227,14 @@ function plan(
   return { effect: 'changes', items, because, wrong, evidence, ...(mind !== undefined && { mind }) };
 }
 
-/** Another run does not have what this one has saved. */
+/** A colleague with another state directory does not have what was saved. */
 function goneText(gone: readonly PvFacts[]): string | undefined {
   const each = gone.map(
     ({ name, claim, handle, fsType }) => `${name} (${[claim?.name, handle, fsType].filter(Boolean).join(', ')})`,
   );
   return gone.length === 0
     ? undefined
-    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. Only this run has saved it: for another run, put such a PersistentVolume among the manifests`;
+    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. drctl has saved it for the next 10 runs with this state, within a week. For other runs, put it among the manifests`;
 }
 
 /** Where a manifest has another policy, the next sync or apply sets that again: what drctl writes lasts until then. */

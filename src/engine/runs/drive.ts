@@ -65,6 +65,8 @@ export interface DriveRequest extends Told {
   readonly prover: Prover;
   readonly standing: Standing;
   readonly baseDir: string;
+  /** The manifests that other runs have saved. */
+  readonly savedEarlier?: readonly JsonObject[];
   readonly skip: Readonly<Record<string, string>>;
   readonly given?: GivenOverrides;
   /** Stop after this phase. */
@@ -94,7 +96,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       ...planContextOf(request),
       overridesOf: (step) => overridesIn(recorder.state, step),
       justDoneIn: (step) => justDoneIn(recorder.state, step, begunAfter),
-      saved: () => savedIn(recorder.state),
+      saved: () => [...(request.savedEarlier ?? []), ...savedIn(recorder.state)],
     },
     environment: () => environmentIn(recorder.state, base),
     executor: {
@@ -159,7 +161,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
 
 export function planContextOf(
   request: Pick<DriveRequest, 'catalogue' | 'expressions' | 'world' | 'foresight' | 'target' | 'baseDir' | keyof Told> &
-    Partial<Pick<RunRequest, 'run' | 'alongside' | 'runbook'>>,
+    Partial<Pick<RunRequest, 'run' | 'alongside' | 'runbook' | 'savedEarlier'>>,
 ): PlanContext {
   const cluster = ownClusterOf(request.target, request.lostClusters);
   return {
@@ -175,6 +177,7 @@ export function planContextOf(
     ...(request.run !== undefined && { run: request.run }),
     ...(request.alongside && { beside: request.alongside.run }),
     baseDir: request.baseDir,
+    saved: () => request.savedEarlier ?? [],
     ...toldOf(request),
   };
 }

@@ -29,4 +29,11 @@ it.each([
   expect(marked.effect === 'changes').toBe(volumeHandle === 'vol-0');
   const made = changesIn(await planIn(pvRebuild, { namespace: 'shop', claims: ['files'] }, after, run));
   expect(made).toMatchObject([{ after: { spec: { csi, persistentVolumeReclaimPolicy: 'Retain' } } }]);
+  const renamed = { ...run, choices: { 'shop/uploads': metadata.name } };
+  expect(changesIn(await planIn(pvRebuild, { namespace: 'shop', claims: ['uploads'] }, after, renamed))).toMatchObject([
+    { after: { spec: { csi, claimRef: { name: 'uploads' } } } },
+  ]);
+  expect(await planIn(pvRebuild, { namespace: 'shop', claims: ['files', 'uploads'] }, after, renamed)).toMatchObject({
+    effect: 'blocked',
+  });
 });
