@@ -1,4 +1,4 @@
-import { CreateVolumeCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
+import { CreateVolumeCommand, DeleteVolumeCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -286,4 +286,21 @@ test('a disk that was given to another claim is found for that one, once, and no
   expect(await found({ namespace: 'attic', names: ['data'] })).toEqual([stayed]);
   expect(await found('any')).toHaveLength(3);
   await end();
+});
+
+test('a token makes one volume, and another each time that one is deleted', async () => {
+  const at = await open(credentialsFile('admin'));
+  const [volumeId = ''] = await volumes(1);
+  await at.outlet.cloud({ action: 'CreateSnapshot', volumeId, description: 'd', tags: {} });
+  const snapshotId = (await at.cloud.snapshots({}))[0]?.id ?? '';
+  const write = { action: 'CreateVolume', snapshotId, zone, tags: { of: 'shop' }, token: 'token' } as const;
+  for (let round = 0; round < 3; round += 1) {
+    await at.outlet.cloud(write);
+    await at.outlet.cloud(write);
+    await expect(at.outlet.cloud({ ...write, tags: { of: 'blog' } })).rejects.toThrow('parameters differ');
+    const made = await at.cloud.volumes({ from: [snapshotId] });
+    expect(made).toHaveLength(1);
+    await endpoint.ec2().send(new DeleteVolumeCommand({ VolumeId: made[0]?.id }));
+  }
+  await at.end();
 });

@@ -38,6 +38,7 @@ import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
+import { vanishedText, waitForNew } from './new-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import {
   blockedByOrphans,
@@ -195,11 +196,13 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   if (doubted) return doubted;
   const count = found.length + unclear.length;
   if (count === 0)
-    return {
-      effect: 'satisfied',
-      because: `no claim of ${namespace} is left that needs a disk and has a snapshot`,
-      ...lost,
-    };
+    return (
+      waitForNew(seen.survey.cloud?.volumes ?? [], situation) ?? {
+        effect: 'satisfied',
+        because: `no claim of ${namespace} is left that needs a disk and has a snapshot`,
+        ...lost,
+      }
+    );
   if (situation.impactAt === undefined)
     return {
       effect: 'blocked',
@@ -242,7 +245,9 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
     wrong: `${are} gone. Snapshots are left`,
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
-    mind: 'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
+    mind:
+      vanishedText(snapshots, situation) ??
+      'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
     ...lost,
     evidence: [
       snapshotTable(

@@ -2,9 +2,26 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { Json } from '../../model/json.ts';
 import type { CloudWrite } from '../../ports/disks.ts';
 
-/** Performs one write. The result is what a journal keeps of it. */
-export function sendWrite(ec2: EC2Client, write: CloudWrite): Promise<Json> {
-  return commandOf(ec2, write, false);
+/** How many volumes of one token may have been deleted. */
+const SPENT_TOKENS = 20;
+
+/**
+ * Performs one write. The result is what a journal keeps of it.
+ * EC2 refuses a token whose volume is deleted (fact 82). The next tokens have a fixed order, so a repeated request still makes one volume.
+ */
+export async function sendWrite(ec2: EC2Client, write: CloudWrite): Promise<Json> {
+  if (write.action !== 'CreateVolume') return commandOf(ec2, write, false);
+  for (let spent = 0; ; spent += 1) {
+    try {
+      return await commandOf(ec2, spent === 0 ? write : { ...write, token: `${write.token}-${spent}` }, false);
+    } catch (error) {
+      if (spent === SPENT_TOKENS || !isSpent(error)) throw error;
+    }
+  }
+}
+
+function isSpent(error: unknown): boolean {
+  return error instanceof Error && error.name === 'IdempotentParameterMismatch' && error.message.includes('deleted');
 }
 
 /** Sends the call, or with `DryRun` only asks whether it would be permitted; that ends in an error either way. */

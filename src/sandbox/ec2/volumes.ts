@@ -123,6 +123,8 @@ function refuseUnlessReady(store: CloudStore, instance: InstanceRecord, device: 
 function findRepeated(store: CloudStore, request: VolumeRequest): VolumeRecord | undefined {
   const earlier = request.clientToken === undefined ? undefined : store.state.clientTokens[request.clientToken];
   if (!earlier) return undefined;
+  if (!store.findVolume(earlier.id))
+    throw new CloudFailure('IdempotentParameterMismatch', 'The resource of this client token is already deleted.');
   if (earlier.request !== fingerprintOf(request))
     throw new CloudFailure(
       'IdempotentParameterMismatch',

@@ -50,6 +50,10 @@ describe('ebs/restore', () => {
       effect: 'satisfied',
       lost: expect.stringContaining('What was written to 1 claim after its snapshot is lost') as string,
     });
+    const waiting = await planWith({ volumes: volumes.map((one) => ({ ...one, state: 'creating' })) });
+    expect(waiting).toMatchObject({ effect: 'changes', items: [{ changes: [] }] });
+    const vanished = { ...IMPACT, justDone: () => first };
+    expect(await planWith({}, vanished)).toMatchObject({ mind: expect.stringContaining('KMS key') as string });
     // a disaster later, that loss is an old one
     const later = JSON.stringify(await planWith({ volumes }, { impactAt: '2026-12-20T10:00:00Z' }));
     expect(later).not.toContain('What was written');
