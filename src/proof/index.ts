@@ -27,6 +27,7 @@ import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { restartedFindings } from './restarted-deployers.ts';
+import { splitFindings } from './split-zones.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
@@ -218,7 +219,7 @@ async function claimsIn(
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
-  return [...gone, ...missing, ...copied, ...stand];
+  return [...gone, ...missing, ...copied, ...splitFindings(namespace, pods, volumes, cloud), ...stand];
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -227,10 +227,15 @@ export function overLines({ name, claim: user }: PvFacts, { claim }: Pick<Match,
 }
 
 /** EC2 has said where its disk is. Of any other, the PersistentVolume may name a place that is called otherwise now. */
-function nodeLines({ own }: Match): string[] {
+function nodeLines({ own, claim }: Match): string[] {
   const isOfNode = own?.pv.node !== undefined;
   const look = isOfNode ? 'see the nodes: kubectl get nodes' : `see the zones of the nodes: kubectl get nodes -L ${zoneKeyOf(own?.pv)}`; // prettier-ignore
-  if (!own || own.cloud) return [look];
+  if (!own) return [look];
+  if (own.cloud)
+    return [
+      look,
+      `start a node in ${own.cloud.zone}. Or, for a copy in another zone, name a new snapshot of ${own.cloud.id} in namespace-deleted or cluster-lost: --choose ${claim.namespace}/${claim.name}=SNAPSHOT`,
+    ];
   const { name } = own.pv;
   return [
     look,
