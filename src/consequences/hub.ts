@@ -1,5 +1,5 @@
-import { applicationOf } from '../inventory/deployed.ts';
-import { fieldOf, textAt } from '../inventory/fields.ts';
+import { instancesOf, marksOf, marksOn } from '../inventory/argocd-marks.ts';
+import { textAt } from '../inventory/fields.ts';
 import type { Change } from '../model/change.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { isRemote } from './rules/argocd-resources.ts';
@@ -15,21 +15,16 @@ export async function deployersOnHub(
   list: () => Promise<readonly KubeObject[]>,
 ): Promise<Thing[]> {
   const marks = new Set([
-    ...things.flatMap(({ object }) => [applicationOf(object) ?? [], instancesOf(object)].flat()),
+    ...things.flatMap(({ object }) => marksOn(object)),
     ...changes.flatMap(({ after }) =>
       [textAt(after, 'metadata', 'annotations', TRACKING)?.split(':')[0] ?? [], instancesOf(after)].flat(),
     ),
   ]);
   if (marks.size === 0) return [];
   return (await list())
-    .filter(({ metadata: { name, namespace = '' } }) => marks.has(name) || marks.has(`${namespace}_${name}`))
+    .filter((one) => marksOf(one).some((mark) => marks.has(mark)))
     .map((object): Thing => ({ endpoint: 'argocd', object }))
     .filter(isRemote);
 }
 
 const TRACKING = 'argocd.argoproj.io/tracking-id';
-
-function instancesOf(object: unknown): string[] {
-  const labels = fieldOf(object, 'metadata', 'labels');
-  return ['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'].flatMap((key) => textAt(labels, key) ?? []);
-}

@@ -16,6 +16,7 @@ import type { Finding } from '../model/proof.ts';
 import type { Prover, Recovered, RecoveredPlace } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { applicationsOf, applicationsOnHub } from './applications.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
 import { isOfOnePod } from '../inventory/work-claims.ts';
@@ -26,7 +27,7 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
-import { restartedFindings } from './restarted-deployers.ts';
+import { restartedAmong, restartedFindings } from './restarted-deployers.ts';
 import { splitFindings } from './split-zones.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
@@ -52,7 +53,6 @@ export const prove: Prover = async (recovered, world) => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
         ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
-        ...(place.isNamedOnly ? [] : await underWayFindings(place.namespace, world.kube(place.endpoint))),
         ...(await workloadsIn(place, said, world)),
       ];
       return there.length > 0
@@ -67,9 +67,26 @@ export const prove: Prover = async (recovered, world) => {
   const beside = [gone, restarted, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
     async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)),
   );
-  const all = [...found, ...beside];
+  const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];
   return [...unread, ...(await Promise.all(all)).flat()];
 };
+
+/** What Kubernetes or Argo CD is about to take away again. */
+async function aheadIn(
+  { endpoint, namespace }: RecoveredPlace,
+  recovered: Recovered,
+  world: ReadWorld,
+): Promise<Finding[]> {
+  const kube = world.kube(endpoint);
+  const [own, onHub] = await Promise.all([
+    applicationsOf(namespace, kube),
+    applicationsOnHub(namespace, kube, world.kube('argocd')),
+  ]);
+  return [
+    ...(await underWayFindings(namespace, [...own, ...onHub], kube)).map((one) => withPlace(one, endpoint, recovered)),
+    ...restartedAmong(onHub).map((one) => withPlace(one, 'argocd', recovered)),
+  ];
+}
 
 /** What is wrong with claims of a namespace that this run does not recover. It takes no `--choose` for them. */
 function forAnotherRun(claims: readonly Finding[], namespace: string): Finding[] {

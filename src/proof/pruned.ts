@@ -1,14 +1,10 @@
 import { isActing } from '../inventory/acting.ts';
+import { marksOf } from '../inventory/argocd-marks.ts';
 import { applicationOf, stopDeployerText } from '../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
-
-const KINDS = [
-  ['v1', 'PersistentVolumeClaim'],
-  ['apps/v1', 'StatefulSet'],
-  ['apps/v1', 'Deployment'],
-] as const;
+import { inRecovered } from './applications.ts';
 
 /** What is back, and has left the source of an Application that prunes by itself: the next commit deletes it again. */
 export async function prunedFindings(
@@ -20,16 +16,12 @@ export async function prunedFindings(
     (one) => isActing(one) && fieldOf(one, 'spec', 'syncPolicy', 'automated', 'prune') === true,
   );
   if (pruning.length === 0) return [];
-  const listed = KINDS.map(async ([apiVersion, kind]) =>
-    (await kube.resource(apiVersion, kind)) === undefined
-      ? []
-      : kube.facts(apiVersion, kind, { namespace }, (object) =>
-          pruning
-            .filter((one) => prunes(one, object))
-            .map((by) => ({ by, label: `${kind} ${namespace}/${object.metadata.name}` })),
-        ),
+  const listed = await inRecovered(namespace, kube, (object) =>
+    pruning
+      .filter((one) => prunes(one, object))
+      .map((by) => ({ by, label: `${object.kind} ${namespace}/${object.metadata.name}` })),
   );
-  const found = Map.groupBy((await Promise.all(listed)).flat(2), ({ by }) => by.metadata.name);
+  const found = Map.groupBy(listed, ({ by }) => by.metadata.name);
   return [...found].map(([name, [first, ...more]]) => ({
     state: 'unseen',
     text: `At its last comparison, the source of Application ${name} lacked ${first?.label ?? ''}${more.length > 0 ? ` and ${more.length} more` : ''}. Its next sync DELETES that. Put it back into Git. ${stopDeployerText(namespace)}`,
@@ -41,7 +33,7 @@ export async function prunedFindings(
 /** The mark tells before the next comparison does. It also tells this object from one of its name on another cluster. */
 function prunes(application: KubeObject, object: KubeObject): boolean {
   const { name, namespace, labels = {}, annotations = {}, ownerReferences = [] } = object.metadata;
-  const names = [application.metadata.name, `${application.metadata.namespace ?? ''}_${application.metadata.name}`];
+  const names = marksOf(application);
   const isTracked = names.includes(applicationOf(object) ?? '');
   const isKept = /Prune=(?:false|confirm)/.test(annotations['argocd.argoproj.io/sync-options'] ?? '');
   if (isKept || !(isTracked || Object.values(labels).some((one) => names.includes(one)))) return false;

@@ -1,10 +1,10 @@
 import { isActing, stopLine } from '../inventory/acting.ts';
-import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../inventory/flux.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { namespacesOf } from './applications.ts';
 
 const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, ...FLUX_DEPLOYERS];
 
@@ -24,15 +24,18 @@ export async function restartedFindings(namespaces: readonly string[], kube: Kub
   return (await Promise.all(found)).flat();
 }
 
+/** The same, of deployers that were read elsewhere. */
+export function restartedAmong(deployers: readonly KubeObject[]): Finding[] {
+  return deployers.filter(isRestarted).map(findingOf);
+}
+
 function isRestarted(deployer: KubeObject): boolean {
   const note = deployer.kind === 'Application' ? HOLD_NOTES.freeze : HOLD_NOTES.field;
   return deployer.metadata.annotations?.[note] !== undefined && isActing(deployer);
 }
 
 function placesOf(deployer: KubeObject): string[] {
-  if (deployer.kind !== 'Application') return fluxNamespacesOf(deployer);
-  const listed = [fieldOf(deployer, 'spec', 'destination'), ...listAt(deployer, 'status', 'resources')];
-  return listed.flatMap((one) => textAt(one, 'namespace') ?? []);
+  return deployer.kind === 'Application' ? namespacesOf(deployer) : fluxNamespacesOf(deployer);
 }
 
 function findingOf(deployer: KubeObject): Finding {

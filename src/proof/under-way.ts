@@ -1,16 +1,16 @@
 import { appliedCommits, comparedCommits } from '../inventory/commits.ts';
 import { isActing } from '../inventory/acting.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../inventory/fields.ts';
-import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { prunedFindings } from './pruned.ts';
 
-const ARGO = 'argoproj.io/v1alpha1';
-
-/** What looks well now, and is about to go. Only Applications on this cluster are looked at, where they may be listed. */
-export async function underWayFindings(namespace: string, kube: KubeReader): Promise<Finding[]> {
-  const applications = await applicationsOf(namespace, kube);
+/** What looks well now, and is about to go. `applications` deploy to this namespace. */
+export async function underWayFindings(
+  namespace: string,
+  applications: readonly KubeObject[],
+  kube: KubeReader,
+): Promise<Finding[]> {
   return [
     ...(await prunedFindings(namespace, applications, kube)),
     ...(await setFindings(namespace, applications.filter(isAboutToSync), kube)),
@@ -56,15 +56,6 @@ function isLeaving({ metadata }: KubeObject): boolean {
 function deletesWhenScaled(set: KubeObject): boolean {
   const policy = textAt(set, 'spec', 'persistentVolumeClaimRetentionPolicy', 'whenScaled');
   return policy === 'Delete' && listAt(set, 'spec', 'volumeClaimTemplates').length > 0;
-}
-
-async function applicationsOf(namespace: string, kube: KubeReader): Promise<KubeObject[]> {
-  if ((await kube.resource(ARGO, 'Application')) === undefined) return [];
-  const listed = kube.facts(ARGO, 'Application', {}, (one) => {
-    const places = [fieldOf(one, 'spec', 'destination'), ...listAt(one, 'status', 'resources')];
-    return places.some((place) => textAt(place, 'namespace') === namespace) ? [one] : [];
-  });
-  return (await unlessForbidden(listed, [])).flat();
 }
 
 /** Without `selfHeal`, Argo CD syncs each commit once. */

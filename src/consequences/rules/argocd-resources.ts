@@ -1,3 +1,4 @@
+import { deploysElsewhere } from '../../inventory/argocd-marks.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { applicationOf } from '../../inventory/deployed.ts';
@@ -173,11 +174,8 @@ function isNamesake(thing: Thing, application: Thing, view: ClusterView): boolea
 
 /** It deploys to another cluster than the one that its Argo CD runs on. */
 export function isRemote({ object }: Thing): boolean {
-  const [server, name] = ['server', 'name'].map((field) => textAt(object, 'spec', 'destination', field));
-  return name === undefined ? server !== undefined && server !== OWN_SERVER : name !== 'in-cluster';
+  return deploysElsewhere(object);
 }
-
-const OWN_SERVER = 'https://kubernetes.default.svc';
 
 export const DEPLOYERS: ReadonlySet<string> = new Set([
   'Application',

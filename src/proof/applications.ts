@@ -1,0 +1,46 @@
+import { deploysElsewhere, marksOf, marksOn } from '../inventory/argocd-marks.ts';
+import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+
+const ARGO = 'argoproj.io/v1alpha1';
+
+const RECOVERED = [
+  ['v1', 'PersistentVolumeClaim'],
+  ['apps/v1', 'StatefulSet'],
+  ['apps/v1', 'Deployment'],
+] as const;
+
+/** What `read` finds in the claims, StatefulSets and Deployments of a namespace. */
+export async function inRecovered<T>(
+  namespace: string,
+  kube: KubeReader,
+  read: (object: KubeObject) => T[],
+): Promise<T[]> {
+  const listed = RECOVERED.map(async ([apiVersion, kind]) =>
+    (await kube.resource(apiVersion, kind)) === undefined
+      ? []
+      : (await kube.facts(apiVersion, kind, { namespace }, read)).flat(),
+  );
+  return (await Promise.all(listed)).flat();
+}
+
+export function namespacesOf(application: KubeObject): string[] {
+  const listed = [fieldOf(application, 'spec', 'destination'), ...listAt(application, 'status', 'resources')];
+  return listed.flatMap((one) => textAt(one, 'namespace') ?? []);
+}
+
+/** The Applications that deploy to a namespace of this name. None where they may not be listed. */
+export async function applicationsOf(namespace: string, kube: KubeReader): Promise<KubeObject[]> {
+  if ((await kube.resource(ARGO, 'Application')) === undefined) return [];
+  const listed = kube.facts(ARGO, 'Application', {}, (one) => (namespacesOf(one).includes(namespace) ? [one] : []));
+  return (await unlessForbidden(listed, [])).flat();
+}
+
+/** A hub deploys to namespaces of this name on many clusters. Those of its Applications count whose mark is on something here. */
+export async function applicationsOnHub(namespace: string, kube: KubeReader, hub: KubeReader): Promise<KubeObject[]> {
+  const marks = new Set(hub === kube ? [] : await inRecovered(namespace, kube, marksOn));
+  if (marks.size === 0) return [];
+  const all = await applicationsOf(namespace, hub);
+  return all.filter((one) => deploysElsewhere(one) && marksOf(one).some((mark) => marks.has(mark)));
+}
