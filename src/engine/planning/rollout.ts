@@ -10,7 +10,8 @@ export function nextBatch(
   sizes: readonly (number | 'rest')[] | undefined,
 ): Batch {
   const left = new Map(open.map((item) => [item.key, item]));
-  const all = [...order, ...open.map((item) => item.key).filter((key) => !order.includes(key))];
+  const known = new Set(order);
+  const all = [...order, ...open.map((item) => item.key).filter((key) => !known.has(key))];
   let start = 0;
   let index = 0;
   for (const size of sizes ?? []) {
@@ -34,7 +35,8 @@ export interface Batch {
 }
 
 function batchOf(index: number, keys: readonly string[], before: readonly string[], open: readonly Item[]): Batch {
-  const items = open.filter((item) => keys.includes(item.key));
+  const wanted = new Set(keys);
+  const items = open.filter((item) => wanted.has(item.key));
   const waiting = new Set(open.map((item) => item.key));
   return { index, before, items: items.map((item) => hold(item, waiting)) };
 }
