@@ -7,6 +7,7 @@ import {
   APPLICATION,
   applicationOf,
   ARGOCD,
+  ARGOCD_SETTINGS,
   CLAIM,
   deployedIn,
   LOCATION,
@@ -18,7 +19,7 @@ import {
 import { PLAIN, type World } from './world.ts';
 
 export const WEB: Name = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', namespace: 'shop' };
-const ORDERED: Name = { ...SET, name: 'queue' };
+export const QUEUE: Name = { ...SET, name: 'queue' };
 export const FIRST_MEMBER: Name = { apiVersion: 'v1', kind: 'Pod', name: 'queue-0', namespace: 'shop' };
 export const OF_ARGOCD = {
   apiVersion: 'velero.io/v1',
@@ -69,14 +70,14 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     };
     await admin.create({
       ...set,
-      metadata: { name: ORDERED.name, namespace: 'shop' },
-      spec: { ...spec, ...podsOf(spec, ORDERED.name) },
+      metadata: { name: QUEUE.name, namespace: 'shop' },
+      spec: { ...spec, ...podsOf(spec, QUEUE.name) },
     });
     await atRest(sandbox);
-    await admin.patch(ORDERED, { spec: { template: { spec: { nodeSelector: { no: 'where' } } } } });
+    await admin.patch(QUEUE, { spec: { template: { spec: { nodeSelector: { no: 'where' } } } } });
     await admin.delete(FIRST_MEMBER);
     await atRest(sandbox);
-    await admin.patch(ORDERED, { spec: { replicas: 1, template: { spec: { nodeSelector: null } } } });
+    await admin.patch(QUEUE, { spec: { replicas: 1, template: { spec: { nodeSelector: null } } } });
   },
   async 'a Released volume names the disk of a pod'(admin, sandbox) {
     await admin.apply(webOn(CLAIM.name));
@@ -116,6 +117,25 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     await admin.create({ ...application, metadata: { ...application.metadata, name: PLATFORM.name } });
     await atRest(sandbox);
     commit([staying]);
+  },
+  async 'only the last member keeps a shared claim'(admin, sandbox) {
+    const web = webOn(CLAIM.name);
+    const spec = {
+      ...(web['spec'] as JsonObject),
+      replicas: 2,
+      serviceName: QUEUE.name,
+      podManagementPolicy: 'Parallel',
+    };
+    await admin.create({ ...web, kind: QUEUE.kind, metadata: { ...web.metadata, name: QUEUE.name }, spec });
+    await atRest(sandbox);
+    await admin.delete(CLAIM);
+    // its next pod cannot start on a claim that is being deleted
+    await admin.delete(FIRST_MEMBER);
+  },
+  async 'the claims of the set have the label by which Argo CD tracks'(admin) {
+    const labels = { 'app.kubernetes.io/instance': APPLICATION.name };
+    await admin.patch(ARGOCD_SETTINGS, { data: { 'application.resourceTrackingMethod': 'label' } });
+    await admin.patch({ ...CLAIM, name: 'disk-db-0' }, { metadata: { labels } });
   },
   async 'the set has left its claims behind'(admin) {
     await admin.delete(SET);

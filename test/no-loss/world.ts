@@ -54,6 +54,8 @@ export interface World {
     | 'a Released volume names the disk of a pod'
     | 'a backup has the Application with another source'
     | 'another Application has lost the definition of Applications'
+    | 'only the last member keeps a shared claim'
+    | 'the claims of the set have the label by which Argo CD tracks'
     | 'the set has left its claims behind'
     | 'a bucket with an expired backup is not listed';
 }

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../src/sandbox/types.ts';
-import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, PLATFORM, WEB } from '../aftermath.ts';
+import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, PLATFORM, QUEUE, WEB } from '../aftermath.ts';
 import { DRIVER } from '../controllers/disk-driver.ts';
 import { definition } from '../copies.ts';
 import { APPLICATION, deployedIn, LOCATION, SET } from '../objects.ts';
@@ -54,6 +54,14 @@ export const MENDING = {
   'switch pruning on where that takes the definition of Applications': {
     where: { ...PRUNED, cascades: true, aftermath: 'another Application has lost the definition of Applications' },
     ask: patchOf(PLATFORM, automated({ prune: true })),
+  },
+  'take away the only member that keeps a shared claim': {
+    where: { ...PLAIN, aftermath: 'only the last member keeps a shared claim' },
+    ask: scaleOf(QUEUE, () => 1),
+  },
+  'delete a set whose claims Argo CD then prunes': {
+    where: { ...PRUNED, aftermath: 'the claims of the set have the label by which Argo CD tracks' },
+    ask: (seen, choose) => remove(seen.get(SET), choose),
   },
   'make a set from a dump that an Application prunes': {
     where: { ...PRUNED, deployedBy: 'hand beside an Application', aftermath: 'the set has left its claims behind' },
