@@ -212,7 +212,7 @@ function isFinished(object: KubeObject): boolean {
   // one with a schedule, wherever it says so, reports each time and goes on
   if (/"(?:schedule|cron\w*)":/i.test(JSON.stringify(object['spec'] ?? {}))) return false;
   // each controller has its own word for done; that it has written any says that it has taken the order
-  if (TAKEN.test(object.kind) || ORDERS.test(object.kind))
+  if (TAKEN.test(object.kind) || ORDERS.test(object.kind) || ordersSnapshot(object))
     return Object.keys(fieldOf(object, 'status') ?? {}).length > 0;
   if (!ONCE.test(object.kind)) return false;
   const words = ['phase', 'state', 'status'].flatMap((field) => textAt(object, 'status', field) ?? []);
@@ -220,6 +220,11 @@ function isFinished(object: KubeObject): boolean {
     textAt(one, 'status') === 'True' ? (textAt(one, 'type') ?? []) : [],
   );
   return [...words, ...conditions].some((word) => FINISHED.test(word));
+}
+
+/** A content that names a disk asks its driver for a snapshot. One that names a snapshot only imports that. */
+function ordersSnapshot({ kind, spec }: KubeObject): boolean {
+  return kind === 'VolumeSnapshotContent' && textAt(spec, 'source', 'volumeHandle') !== undefined;
 }
 
 function makesOf(placed: readonly Wanted[]): ApplySeen['makes'] {

@@ -359,6 +359,8 @@ describe('kube/apply gives no order a second time', () => {
     ['RestoreSession', 'status: {phase: Successful}', false],
     ['MongoDBOpsRequest', 'status: {anything: else}', false],
     ['VolumeSnapshot', 'status: {readyToUse: true}', false],
+    ['VolumeSnapshotContent', 'spec: {source: {volumeHandle: v}}, status: {readyToUse: true}', false],
+    ['VolumeSnapshotContent', 'spec: {source: {snapshotHandle: s}}, status: {readyToUse: true}', true],
     ['RestoreSession', 'spec: {}', true],
     ['Backup', 'spec: {schedule: "@daily"}, status: {phase: Completed}', true],
     [
