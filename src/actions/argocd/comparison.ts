@@ -48,3 +48,33 @@ export function askedSyncOf(application: KubeObject): { readonly askedSync?: { b
   const [by, at = ''] = [textAt(last, 'operation', 'initiatedBy', 'username'), textAt(last, 'startedAt')];
   return by === undefined || by === OPERATOR ? {} : { askedSync: { by, at } };
 }
+
+/** An object that a sync has deleted. `at`: when that sync began, RFC 3339. */
+export interface Pruned {
+  readonly kind: string;
+  readonly label: string;
+  readonly at: string;
+}
+
+/** What the last sync has deleted, and the source still lacks. A dry run reports the same status, and deletes nothing. */
+export function prunedBy(application: KubeObject): Pruned[] {
+  const last = fieldOf(application, 'status', 'operationState');
+  if (fieldOf(last, 'operation', 'sync', 'dryRun') === true) return [];
+  const wanted = new Set(
+    listAt(application, 'status', 'resources')
+      .filter((one) => fieldOf(one, 'requiresPruning') !== true)
+      .map(resourceLabel),
+  );
+  return listAt(last, 'syncResult', 'resources')
+    .filter((one) => textAt(one, 'status') === 'Pruned' && !wanted.has(resourceLabel(one)))
+    .map((one) => ({
+      kind: textAt(one, 'kind') ?? '',
+      label: resourceLabel(one),
+      at: textAt(last, 'startedAt') ?? '',
+    }));
+}
+
+export function resourceLabel(one: unknown): string {
+  const namespace = textAt(one, 'namespace');
+  return `${textAt(one, 'kind') ?? ''} ${namespace === undefined ? '' : `${namespace}/`}${textAt(one, 'name') ?? ''}`;
+}

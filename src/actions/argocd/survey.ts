@@ -7,7 +7,15 @@ import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { type Holders, holdersOf } from '../holding.ts';
 import { type Destination, isInCluster, judgeOf, type Whose } from './clusters.ts';
-import { askedSyncOf, blindnessOf, isComparedNow, OPERATOR } from './comparison.ts';
+import {
+  askedSyncOf,
+  blindnessOf,
+  isComparedNow,
+  OPERATOR,
+  type Pruned,
+  prunedBy,
+  resourceLabel,
+} from './comparison.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, noteOf } from './note.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, trackedBy } from './parents.ts';
@@ -103,6 +111,7 @@ export interface ApplicationFacts {
   readonly collisions: readonly string[];
   /** `PersistentVolumeClaim shop/data-0`: what it would delete if it were allowed to prune now. */
   readonly prunable: readonly { readonly kind: string; readonly label: string }[];
+  readonly pruned: readonly Pruned[];
   /** `Deployment shop/web`: what differs from its source, and would be written. */
   readonly differing: readonly string[];
 }
@@ -305,6 +314,7 @@ function factsOf(
     ...(message !== undefined && { message }),
     servingHooks: servingHooksOf(object),
     ...askedSyncOf(object),
+    pruned: prunedBy(object),
     terminating: metadata.deletionTimestamp !== undefined,
     finalizers,
     cascades: finalizers.some(isCascading),
@@ -370,9 +380,4 @@ function differingIn(object: KubeObject): string[] {
   return listAt(object, 'status', 'resources')
     .filter((one) => textAt(one, 'status') === 'OutOfSync' && fieldOf(one, 'requiresPruning') !== true)
     .map(resourceLabel);
-}
-
-function resourceLabel(one: unknown): string {
-  const namespace = textAt(one, 'namespace');
-  return `${textAt(one, 'kind') ?? ''} ${namespace === undefined ? '' : `${namespace}/`}${textAt(one, 'name') ?? ''}`;
 }

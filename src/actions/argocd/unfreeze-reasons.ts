@@ -10,7 +10,7 @@ import { showLine } from '../next.ts';
 import { tooEarlyFor, type Unfinished } from '../unfinished.ts';
 
 /** Kinds whose pruning is the loss of data, or of what holds it together. */
-const STATEFUL: ReadonlySet<string> = new Set([
+export const STATEFUL: ReadonlySet<string> = new Set([
   'StatefulSet',
   'PersistentVolumeClaim',
   'PersistentVolume',

@@ -7,6 +7,7 @@ import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { leftStopped, stoppedFor } from '../holding.ts';
+import { deletedSince } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
 import { mindOf } from '../minds.ts';
@@ -192,7 +193,12 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'satisfied',
       because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
-      ...mindOf(seen.mind, byHandOnly(applications).mind, failedSyncs(applications)),
+      ...mindOf(
+        deletedSince(applications, seen.now),
+        seen.mind,
+        byHandOnly(applications).mind,
+        failedSyncs(applications),
+      ),
     };
   if (wanted.every(({ key }) => stuck.has(key))) return { ...blockedBy([...new Set(stuck.values())]), evidence };
   const marks = applications.filter(isOursAlone).map(({ annotations }) => annotations);

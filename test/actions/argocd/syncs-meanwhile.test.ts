@@ -47,3 +47,17 @@ it('the unfreeze tells the old settings where somebody has set others', async ()
   );
   expect(await told()).toMatch(/shop had .*prune.*, and has \{\}/);
 });
+
+const DATA = { kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data' };
+const PRUNED = { startedAt: SINCE, syncResult: { resources: [{ ...DATA, status: 'Pruned' }] } };
+
+it.each([
+  ['has pruned', { operationState: PRUNED }, 'DELETED'],
+  ['will prune', { resources: [{ ...DATA, requiresPruning: true }] }, 'may DELETE'],
+  ['had pruned, and has in its source again', { operationState: PRUNED, resources: [DATA] }, undefined],
+  ['pruned long ago', { operationState: { ...PRUNED, startedAt: '2026-01-01T00:00:00Z' } }, undefined],
+  ['pruned in a dry run', { operationState: { ...PRUNED, operation: { sync: { dryRun: true } } } }, undefined],
+])('the end of an unfreeze, about a claim that Argo CD %s', async (_, status, said) => {
+  const planned = await new Hub(app('shop', { status })).plan('unfreeze', ALL, of('home', {}, true));
+  expect(/(DELETED|may DELETE) PersistentVolumeClaim shop\/data/.exec(planned.mind ?? '')?.[1]).toBe(said);
+});
