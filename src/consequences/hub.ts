@@ -1,18 +1,21 @@
 import { instancesOf, marksOf, marksOn } from '../inventory/argocd-marks.ts';
-import { textAt } from '../inventory/fields.ts';
+import { applicationOf } from '../inventory/deployed.ts';
+import { listAt, textAt } from '../inventory/fields.ts';
 import type { Change } from '../model/change.ts';
 import type { KubeObject } from '../ports/read-world.ts';
-import { isRemote } from './rules/argocd-resources.ts';
-import type { Thing } from './thing.ts';
+import { isRemote, namedIn } from './rules/argocd-resources.ts';
+import { keyOf, type Thing } from './thing.ts';
+
+const TRACKING = 'argocd.argoproj.io/tracking-id';
 
 /**
- * The Applications of a hub whose mark is on one of `things`, or is written by a Change. They act on this cluster as a local one would.
- * `list` is not called where nothing has a mark: the hub may be down as well.
+ * The Applications of a hub whose mark is on one of `things`, or is written by a Change, and all Applications and ApplicationSets above them.
+ * They act on this cluster as local ones would. `list` is not called where nothing has a mark: the hub may be down as well.
  */
 export async function deployersOnHub(
   things: readonly Thing[],
   changes: readonly Change[],
-  list: () => Promise<readonly KubeObject[]>,
+  list: (kind: string) => Promise<readonly KubeObject[]>,
 ): Promise<Thing[]> {
   const marks = new Set([
     ...things.flatMap(({ object }) => marksOn(object)),
@@ -21,10 +24,38 @@ export async function deployersOnHub(
     ),
   ]);
   if (marks.size === 0) return [];
-  return (await list())
-    .filter((one) => marksOf(one).some((mark) => marks.has(mark)))
-    .map((object): Thing => ({ endpoint: 'argocd', object }))
-    .filter(isRemote);
+  const listed = await Promise.all(['Application', 'ApplicationSet'].map(list));
+  const all = listed.flat().map((object): Thing => ({ endpoint: 'argocd', object }));
+  return withParents(
+    all.filter((one) => isRemote(one) && marksOf(one.object).some((mark) => marks.has(mark))),
+    all,
+  );
 }
 
-const TRACKING = 'argocd.argoproj.io/tracking-id';
+function withParents(children: readonly Thing[], all: readonly Thing[]): Thing[] {
+  const pairs = all.flatMap((parent) =>
+    listAt(parent.object, 'status', 'resources').map((one) => ({
+      parent,
+      key: keyOf({ ...parent, object: namedIn(one) }),
+    })),
+  );
+  const byChild = Map.groupBy(pairs, ({ key }) => key);
+  const byUid = Map.groupBy(all, ({ object }) => object.metadata.uid);
+  const found = new Set(children);
+  // the loop also visits what it adds
+  for (const child of found) {
+    const owners = (child.object.metadata.ownerReferences ?? []).flatMap(({ uid }) => byUid.get(uid) ?? []);
+    const deployers = (byChild.get(keyOf(child)) ?? []).map(({ parent }) => parent);
+    for (const parent of [...owners, ...deployers]) found.add(parent);
+  }
+  return [...found];
+}
+
+/** Whether some Argo CD has deployed one of these. Helm writes neither of these marks, but a restore copies them from another cluster. */
+export function showsArgocd(things: readonly Thing[]): boolean {
+  return things.some(({ object }) => {
+    const { labels = {} } = object.metadata;
+    const isMarked = applicationOf(object) !== undefined || 'argocd.argoproj.io/instance' in labels;
+    return isMarked && !('velero.io/restore-name' in labels);
+  });
+}

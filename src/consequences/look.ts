@@ -21,7 +21,7 @@ import {
 import { claimsBehind } from './closed-namespaces.ts';
 import { definitionsOf, deployedDefinitions } from './definitions.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
-import { deployersOnHub } from './hub.ts';
+import { deployersOnHub, showsArgocd } from './hub.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
 import { SETTINGS } from './rules/argocd-resources.ts';
 import { placesOfClaims } from './rules/claim-makers.ts';
@@ -36,7 +36,7 @@ const GUARDS: readonly KindRead[] = ['ValidatingAdmissionPolicyBinding', 'Valida
   (kind) => ({ versions: ['admissionregistration.k8s.io/v1'], kind }),
 );
 
-const APPLICATIONS: KindRead = { versions: ['argoproj.io/v1alpha1'], kind: 'Application' };
+const ARGO = 'argoproj.io/v1alpha1';
 
 /** Enough side by side: each is a request for one object. */
 const AT_ONCE = 8;
@@ -79,9 +79,13 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     things.push(...all, ...(isOfVolumes ? [] : await deployedDefinitions(all, kube, unread)));
     hidden.push(...owners.hidden);
   }
-  const onHub = () => objectsOf(APPLICATIONS, world.kube('argocd'), { needed: false, unread });
+  const onHub = (kind: string) =>
+    objectsOf({ versions: [ARGO], kind }, world.kube('argocd'), { needed: false, unread });
   if (apart && changes.length > 0 && !touchesArgo && !isOfVolumes)
     things.push(...(await deployersOnHub(things, changes, onHub)));
+  // a hub that the target does not name deploys here all the same
+  const mayBeSpoke = !apart && changes.length > 0 && !unread.has('Application') && showsArgocd(things);
+  if (mayBeSpoke && !(await world.kube('cluster').resource(ARGO, 'Application'))) unread.add('Application');
   const applied = await appliedOf(changes, world);
   const known = await withStrays(things, changes, world);
   return new ClusterView({ now: targetTime(world), things: known, hidden, closed, unread, failed, apart, applied });

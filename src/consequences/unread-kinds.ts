@@ -27,16 +27,21 @@ export function doubtsAboutSnapshots(change: Change, found: readonly Consequence
 
 /** Claims that would go with their disks if an Application that may not be read were waiting to prune them. */
 export function claimsOfUnreadApplications(view: ClusterView): Thing[] {
-  if (!view.isUnread('Application')) return [];
+  // a role may list them in the namespace of its team, and not in the usual one of Argo CD
+  if (!view.isUnread('Application', 'argocd')) return [];
   const marked = new Set(
     view
       .ofKind('', 'Namespace')
       .filter(isDeployed)
       .map(({ object }) => object.metadata.name),
   );
+  const ownersOf = ({ object }: Thing): Thing[] =>
+    (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => view.withUid(uid) ?? []);
   return view
     .ofKind('', 'PersistentVolumeClaim')
-    .filter((claim) => isDeployed(claim) || marked.has(claim.object.metadata.namespace ?? ''))
+    .filter(
+      (claim) => [claim, ...ownersOf(claim)].some(isDeployed) || marked.has(claim.object.metadata.namespace ?? ''),
+    )
     .filter((claim) => dataOf(claim, view) === 'lost');
 }
 

@@ -3,6 +3,7 @@ import { resourceOf } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { commandLine } from '../model/quote.ts';
 import type { KubeObject } from '../ports/read-world.ts';
+import { appliedCommits, comparedCommits } from './commits.ts';
 import { fieldOf, numberAt } from './fields.ts';
 import { FLUX_DEPLOYERS } from './flux.ts';
 import { pausableIn } from './operators/pausable.ts';
@@ -27,6 +28,13 @@ export function isActing(object: KubeObject): boolean {
     default:
       return spec('suspend') !== true;
   }
+}
+
+/** Of an Application. Without `selfHeal`, Argo CD syncs each commit once. */
+export function isAboutToSync(one: KubeObject): boolean {
+  const heals = fieldOf(one, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
+  const isDue = isActing(one) && (heals || comparedCommits(one).join() !== appliedCommits(one).join());
+  return isDue || Boolean(fieldOf(one, 'operation'));
 }
 
 const STOPPED: Readonly<Record<string, JsonObject>> = {

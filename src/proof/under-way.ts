@@ -1,5 +1,4 @@
-import { appliedCommits, comparedCommits } from '../inventory/commits.ts';
-import { isActing } from '../inventory/acting.ts';
+import { isAboutToSync } from '../inventory/acting.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../inventory/fields.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
@@ -56,13 +55,6 @@ function isLeaving({ metadata }: KubeObject): boolean {
 function deletesWhenScaled(set: KubeObject): boolean {
   const policy = textAt(set, 'spec', 'persistentVolumeClaimRetentionPolicy', 'whenScaled');
   return policy === 'Delete' && listAt(set, 'spec', 'volumeClaimTemplates').length > 0;
-}
-
-/** Without `selfHeal`, Argo CD syncs each commit once. */
-function isAboutToSync(one: KubeObject): boolean {
-  const heals = fieldOf(one, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
-  const isDue = isActing(one) && (heals || comparedCommits(one).join() !== appliedCommits(one).join());
-  return isDue || Boolean(fieldOf(one, 'operation'));
 }
 
 function differsIn(application: KubeObject, { kind, metadata: { namespace, name } }: KubeObject): boolean {

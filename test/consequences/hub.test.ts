@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { CONSEQUENCE_RULES, foresightOf } from '../../src/consequences/index.ts';
 import type { Change } from '../../src/model/change.ts';
 import type { KubeObject, ReadWorld } from '../../src/ports/read-world.ts';
-import { stillWorld } from '../inventory/still-world.ts';
+import { type Still, stillWorld } from '../inventory/still-world.ts';
 import { application, listed } from './application.ts';
-import { applying, claimed, deleting, make, patching } from './objects.ts';
+import { applying, claimed, deleting, make, patching, scaling } from './objects.ts';
 
 const labels = { 'app.kubernetes.io/instance': 'shop' };
 const set = make('apps/v1 StatefulSet shop/db', {
@@ -21,8 +21,12 @@ const resources = [
 /** The names of what is in danger on the spoke, while the Application of the hub deploys to `cluster`. */
 async function endangered(change: Change, cluster: string): Promise<string[]> {
   const shop = application({ resources, spec: { destination: { name: cluster, namespace: 'shop' } } });
-  const spoke = stillWorld({ objects });
-  const readers = { cluster: spoke.kube('cluster'), argocd: stillWorld({ objects: [shop] }).kube('cluster') };
+  return inDanger(change, { objects }, { objects: [shop] });
+}
+
+async function inDanger(change: Change, here: Still, hub?: Still): Promise<string[]> {
+  const spoke = stillWorld(here);
+  const readers = { cluster: spoke.kube('cluster'), argocd: (hub ? stillWorld(hub) : spoke).kube('cluster') };
   const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
   const [found = []] = await foresightOf(CONSEQUENCE_RULES)([change], world);
   return found.flatMap(({ data, object }) => (data === 'lost' || data === 'unknown' ? object.name : []));
@@ -35,4 +39,58 @@ test.each([
 ])('an Application of the hub counts for %s on the spoke', async (_, change, claim) => {
   expect(await endangered(change, 'east')).toContain(claim);
   expect(await endangered(change, 'in-cluster')).toEqual([]);
+});
+
+const ARGO = 'argoproj.io/v1alpha1';
+const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+const web = make('apps/v1 Deployment shop/web', { spec: { replicas: 1 } });
+const STOP = scaling(web, 1, 0);
+const SETTINGS = applying(make('v1 ConfigMap shop/settings'), true);
+const tracked = (what: string) => ({ annotations: { 'argocd.argoproj.io/tracking-id': `shop:${what}` } });
+const UPLOADS = tracked('/PersistentVolumeClaim:shop/uploads');
+const deployed = [web, ...claimed('uploads', 'Delete', UPLOADS)];
+
+function above({ kind, metadata }: KubeObject, name: string): KubeObject {
+  const below = listed(kind, metadata.name, { group: 'argoproj.io', version: 'v1alpha1', namespace: 'argocd' });
+  return make(`${ARGO} Application argocd/${name}`, { finalizers, status: { resources: [below] } });
+}
+
+const generator = make(`${ARGO} ApplicationSet argocd/shops`);
+const child = application({ finalizers, owners: [generator], spec: { destination: { name: 'east' } } });
+
+test.each([
+  ['its parent', child],
+  ['the parent of its parent', above(child, 'team')],
+  ['the parent of its ApplicationSet', generator],
+])('on a hub, an Application goes with %s, whose deletion may wait for a pod', async (_, below) => {
+  const root = above(below, 'root');
+  const leaving = { ...root, metadata: { ...root.metadata, deletionTimestamp: '2026-11-20T11:00:00Z' } };
+  const under = (one: KubeObject) =>
+    inDanger(STOP, { objects: deployed }, { objects: [...new Set([child, below, one])] });
+  expect(await under(leaving)).toEqual(['uploads']);
+  expect(await under(root)).toEqual([]);
+});
+
+test.each([
+  ['a stop', STOP],
+  ['a new object', SETTINGS],
+  ['a deleted pod', deleting(make('v1 Pod shop/web-0'))],
+])('%s is in doubt wherever the Applications of a claim cannot be read', async (_, change) => {
+  const namespaces = [make('v1 Namespace argocd')];
+  const all = { objects: [...deployed, ...namespaces, make('v1 Pod shop/web-0')] };
+  expect(await inDanger(change, all, { objects: namespaces, forbidden: ['Application'] })).toEqual(['uploads']);
+  expect(await inDanger(change, { ...all, forbidden: ['Application'] })).toEqual(['uploads']);
+  expect(await inDanger(change, { ...all, unserved: ['Application'] })).toEqual(['uploads']);
+  expect(await inDanger(change, all)).toEqual([]);
+});
+
+const owning = make('apps/v1 StatefulSet shop/db', tracked('apps/StatefulSet:shop/db'));
+
+test.each([
+  ['has a label of Helm', claimed('uploads', 'Delete', { labels }), []],
+  ['was restored', claimed('uploads', 'Delete', { ...UPLOADS, labels: { 'velero.io/restore-name': 'r' } }), []],
+  ['is kept', claimed('uploads', 'Retain', UPLOADS), []],
+  ['has a marked owner', [owning, ...claimed('uploads', 'Delete', { owners: [owning] })], ['uploads']],
+])('on a cluster without Argo CD, a claim that %s', async (_, here, claims) => {
+  expect(await inDanger(SETTINGS, { objects: here, unserved: ['Application'] })).toEqual(claims);
 });

@@ -141,10 +141,11 @@ function prunedAtOnce(made: Thing, view: ClusterView): Reaction[] {
   if (isKept(made, 'Prune') || (trackedBy(made) === undefined && !goesByLabel(view))) return [];
   return view
     .ofKind(ARGO, 'Application')
-    .filter((one) => pruningOf(one) !== undefined && marks(one, made, view) && isMissingIn(one, made))
+    .filter((one) => pruningOf(one) !== undefined && marks(one, made, view))
+    .filter((one) => isMissingIn(one, made) || !isCompared(one))
     .map((one) => ({
       thing: made,
-      through: `it bears the mark of ${nameOf(one)}, whose source does not have it, and which prunes it at once: protect-data first`,
+      through: `it bears the mark of ${nameOf(one)}, ${isCompared(one) ? 'whose source does not have it, and which prunes it at once' : 'which cannot compare now, and prunes it later if its source does not have it'}: protect-data first`,
       guess: true,
       // which volume a new claim gets is not known yet
       ...(isKind(made, '', 'PersistentVolumeClaim') && { data: 'unknown' }),

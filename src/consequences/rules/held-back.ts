@@ -1,13 +1,16 @@
+import { isAboutToSync } from '../../inventory/acting.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf, halfBoundTo } from '../data.ts';
 import { isKind, isSuspended, nameOf, type Thing } from '../thing.ts';
+import { claimsOfUnreadApplications } from '../unread-kinds.ts';
 import { cascades } from './argocd-deletions.ts';
 import { isKept, managedBy } from './argocd-resources.ts';
 import { dependentsOf, fluxDeployersIn, isFailing, namespacesOfFlux } from './flux-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
 import { dataInReach } from './reach.ts';
+import { scaledBySync } from './scaled-by-sync.ts';
 import { sharedDisksIn } from './shared-disks.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
@@ -43,7 +46,9 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
     ...halfBound(view),
     ...usedByAnother(view),
     ...toBePruned(view),
+    ...toBeScaled(view),
     ...toBeDeleted(view),
+    ...perhapsPruned(view),
     ...behindDependencies(view),
   ];
   FOUND.set(view, known);
@@ -126,6 +131,34 @@ function toBePruned(view: ClusterView): HeldBack[] {
       byHealth: true,
     }));
   });
+}
+
+/** A sync needs no pruning to delete claims: fewer members are enough. */
+function toBeScaled(view: ClusterView): HeldBack[] {
+  return view
+    .ofKind('argoproj.io', 'Application')
+    .filter(({ object }) => isAboutToSync(object) && textAt(object, 'status', 'sync', 'status') === 'OutOfSync')
+    .flatMap((application) =>
+      scaledBySync(application, '', view).map(({ thing }) => ({
+        thing,
+        namespaces: namespacesOf([application, thing]),
+        stuck: `a sync of ${nameOf(application)}`,
+        why: 'Its StatefulSet differs from Git, and deletes this claim if Git has fewer members (whenScaled: Delete)',
+        byHealth: true,
+      })),
+    );
+}
+
+/** An Application that cannot be read may wait in any of these ways. */
+function perhapsPruned(view: ClusterView): HeldBack[] {
+  return claimsOfUnreadApplications(view).map((thing) => ({
+    thing,
+    namespaces: namespacesOf([thing]),
+    stuck: 'a sync or a deletion of Argo CD',
+    why: 'drctl cannot list the Applications that deploy here, so it is not known whether one deletes this claim',
+    byEnds: true,
+    byHealth: true,
+  }));
 }
 
 /** Such a set syncs its Applications itself, each step once those of the step before are healthy (argo-cd docs, "Progressive Syncs"). */

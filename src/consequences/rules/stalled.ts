@@ -7,7 +7,6 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
-import { claimsOfUnreadApplications } from '../unread-kinds.ts';
 import { type HeldBack, heldBackIn } from './held-back.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
@@ -47,7 +46,7 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   // to delete the stuck pod is the usual cure
   if (!is)
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
-  if (mayGoOn(event, is)) return askedAbout([...heldBackIn(view), ...perhapsPruned(view)], is);
+  if (mayGoOn(event, is)) return askedAbout(heldBackIn(view), is);
   return was && mayHeal(was, is)
     ? askedAbout(
         heldBackIn(view).filter(({ byHealth }) => byHealth),
@@ -61,15 +60,6 @@ function mayHeal(was: Thing, { object }: Thing): boolean {
   const { apiVersion, kind, spec } = object;
   const hasHealth = ROLLED_OUT.has(kind) || (isCustom(apiVersion, kind) && !isCalm(apiVersion, kind));
   return hasHealth && !isDeepStrictEqual(was.object['spec'], spec);
-}
-
-function perhapsPruned(view: ClusterView): HeldBack[] {
-  return claimsOfUnreadApplications(view).map((thing) => ({
-    thing,
-    namespaces: [thing.object.metadata.namespace ?? ''],
-    stuck: 'a sync of Argo CD',
-    why: 'drctl cannot list Applications, so it is not known whether that prunes this claim',
-  }));
 }
 
 /** A deletion waits for a claim that only a pod still keeps, or for that pod. */

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { application, listed } from './application.ts';
+import { after, applying, claimed, make } from './objects.ts';
+
+const claim = claimed('data-db-0', 'Delete');
+
+function setWith(policy: string) {
+  return make('apps/v1 StatefulSet shop/db', {
+    annotations: { 'argocd.argoproj.io/tracking-id': 'shop:apps/StatefulSet:shop/db' },
+    spec: {
+      replicas: 1,
+      persistentVolumeClaimRetentionPolicy: { [policy]: 'Delete' },
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    },
+  });
+}
+
+test.each([
+  ['cannot compare', { sync: 'Unknown' }, true],
+  ['has an error', { conditions: [{ type: 'ComparisonError' }] }, true],
+  ['cannot compare, and is frozen', { sync: 'Unknown', spec: { syncPolicy: {} } }, false],
+  ['has it in its source', {}, false],
+])('a set from a dump, whose Application %s', (_, like, isAsked) => {
+  const shop = application({ resources: [listed('StatefulSet', 'db', { group: 'apps' })], ...like });
+  const found = after([shop, ...claim], applying(setWith('whenDeleted'), true));
+  expect(found.some((one) => one.includes('data-db-0'))).toBe(isAsked);
+});
+
+test.each([
+  ['whenScaled', 'OutOfSync', true, true],
+  ['whenScaled', 'OutOfSync', false, false],
+  ['whenScaled', 'Synced', true, false],
+  ['whenDeleted', 'OutOfSync', true, false],
+])(
+  'what a sync may wait for, beside a set with %s: Delete that is %s (auto-sync: %s)',
+  (policy, status, isOn, isAsked) => {
+    const shop = application({
+      sync: 'OutOfSync',
+      resources: [listed('StatefulSet', 'db', { group: 'apps', status })],
+      spec: { syncPolicy: isOn ? { automated: { selfHeal: true } } : {} },
+    });
+    const found = after([shop, setWith(policy), ...claim], applying(make('v1 ConfigMap shop/settings'), true));
+    expect(found.some((one) => one.includes('data-db-0'))).toBe(isAsked);
+  },
+);
