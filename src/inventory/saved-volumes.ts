@@ -1,19 +1,23 @@
 import type { Situation } from '../model/action.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { KubeObject } from '../ports/read-world.ts';
+import { textAt } from './fields.ts';
+import { isReleasedSince } from './lately.ts';
+import { pvFactsOf } from './persistent-volume.ts';
 
 /**
  * A PersistentVolume that is being deleted goes once it has policy Retain and no claim (fact 43). It may be all that names its disk and its
  * filesystem. So the run saves it, as a dump of its last moment would show it.
  */
-export function toSave({ metadata, spec }: KubeObject): JsonObject {
+export function toSave({ metadata, spec, status }: KubeObject): JsonObject {
+  const leftAt = textAt(status, 'phase') === 'Bound' ? undefined : textAt(status, 'lastPhaseTransitionTime');
   const { name, labels = {}, annotations = {}, creationTimestamp } = metadata;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
     metadata: { name, labels, annotations, ...(creationTimestamp !== undefined && { creationTimestamp }) },
     spec: spec as JsonObject,
-    status: { phase: 'Released' },
+    status: { phase: 'Released', ...(leftAt !== undefined && { lastPhaseTransitionTime: leftAt }) },
   };
 }
 
@@ -22,4 +26,12 @@ export function withSaved(manifests: readonly KubeObject[], { saved }: Pick<Situ
   const all = new Map(((saved?.() ?? []) as unknown as KubeObject[]).map((one) => [one.metadata.name, one]));
   for (const { kind, metadata } of manifests) if (kind === 'PersistentVolume') all.delete(metadata.name);
   return [...manifests, ...all.values()];
+}
+
+/** The saved volumes that were in use until this disaster, as a dump of before it would show them. `now`: ms since 1970. */
+export function lastBound(situation: Pick<Situation, 'saved' | 'impactAt'>, now: number): KubeObject[] {
+  const when = { now, ...(situation.impactAt !== undefined && { since: situation.impactAt }) };
+  return withSaved([], situation)
+    .filter((one) => isReleasedSince(pvFactsOf(one), when))
+    .map((one) => ({ ...one, status: { phase: 'Bound' } }));
 }

@@ -21,7 +21,7 @@ interface Asked {
 
 /**
  * The PersistentVolumes that other runs of the last week have saved on this cluster, and that none of them has made again.
- * Each is Released since its run began, so a recovery from a later disaster asks before it takes one.
+ * Each is Released since its run began at the latest, so a recovery from a later disaster asks before it takes one.
  */
 export async function savedEarlier(asked: Asked, store: Pick<RunStore, 'runs' | 'read'>): Promise<JsonObject[]> {
   if (asked.cluster === undefined) return [];
@@ -35,9 +35,9 @@ export async function savedEarlier(asked: Asked, store: Pick<RunStore, 'runs' | 
   for await (const state of newestFirst(trusted, LOOKED_AT)) {
     if (state.opened?.target.identity.cluster.kubeSystemUid !== asked.cluster) continue;
     for (const name of volumesMadeIn(state)) settled.add(name);
-    const status = { phase: 'Released', lastPhaseTransitionTime: state.openedAt ?? '' };
     for (const volume of savedIn(state)) {
       const name = textAt(volume, 'metadata', 'name');
+      const status = { lastPhaseTransitionTime: state.openedAt ?? '', ...(volume['status'] as JsonObject) };
       if (!settled.has(name)) saved.push({ ...volume, status });
       settled.add(name);
     }

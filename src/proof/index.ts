@@ -197,6 +197,7 @@ async function claimsIn(
             began,
             setAside,
             givenUp,
+            choices,
           },
           world.cloud,
         );

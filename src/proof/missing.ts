@@ -30,6 +30,8 @@ interface Place {
   readonly setAside: readonly string[];
   /** Claims, with their namespace, that a person has given up. */
   readonly givenUp: readonly string[];
+  /** By claim, with its namespace: what a person has chosen for it. */
+  readonly choices: Readonly<Record<string, string>>;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -69,18 +71,29 @@ function withoutObject({ namespace, claims, volumes, strays, since, isSaid, now 
 }
 
 /** Volumes of the manifests whose claims nobody has made. A program may make one later, as for a user who logs in. */
-function onlyDumped({ namespace, claims, volumes, dumped }: Place): Finding[] {
+function onlyDumped({ namespace, claims, volumes, dumped, choices }: Place): Finding[] {
   const there = new Set(claims.map(({ name }) => name));
   const made = new Set(volumes.map(({ name }) => name));
+  const users = new Map(
+    volumes.flatMap(({ name, handle, phase, claim }) =>
+      phase === 'Bound' && claim ? [[ec2VolumeIdOf(handle) ?? name, `${claim.namespace}/${claim.name}`]] : [],
+    ),
+  );
   return dumped
     .filter((one) => one.namespace === namespace && !there.has(one.name))
-    .map(({ name, volume }) => ({
-      state: 'unseen',
-      text: made.has(volume)
-        ? `Claim ${namespace}/${name} is not there. ${volume} of the manifests waits for it, until its program makes the claim. To make it now: --choose ${namespace}/${name}=${volume}`
-        : `Claim ${namespace}/${name} is not there, and neither is ${volume}, which the manifests have for it`,
-      look: `kubectl get pv ${volume}`,
-    }));
+    .flatMap(({ name, volume, disk }): Finding[] => {
+      const user = users.get(disk ?? volume);
+      // a person has given it to a claim of another name
+      if (user !== undefined && user in choices) return [];
+      const unused = made.has(volume)
+        ? `. ${volume} of the manifests waits for it, until its program makes the claim. To make it now: --choose ${namespace}/${name}=${volume}`
+        : `, and neither is ${volume}, which the manifests have for it`;
+      const why =
+        user === undefined ? unused : `. Claim ${user} uses ${disk ?? volume}, which the manifests have for it`;
+      return [
+        { state: 'unseen', text: `Claim ${namespace}/${name} is not there${why}`, look: `kubectl get pv ${volume}` },
+      ];
+    });
 }
 
 /** Made after the time that a person gave, and in use until a later one: the disaster began later, or somebody has set it aside. */

@@ -4,7 +4,8 @@ import { savedEarlier } from '../../src/operations/saved-earlier.ts';
 import { came, change, opened, sent, stepBegan, Story } from '../report/story.ts';
 
 const object = { endpoint: 'cluster', apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv-0' } as const;
-const saving = (fsType: string) => change({ object, saves: { metadata: { name: 'pv-0' }, spec: { fsType } } });
+const saving = (fsType: string) =>
+  change({ object, saves: { metadata: { name: 'pv-0' }, spec: { fsType }, status: { phase: 'Released' } } });
 const MADE = change({ object, kind: 'kube/create', before: null });
 const NOW = Date.parse('2026-11-21T08:00:00Z');
 

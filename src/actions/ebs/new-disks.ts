@@ -1,8 +1,8 @@
-import { snapshotUsedBy } from '../../changes/ec2-create-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Planned, Situation } from '../../model/action.ts';
+import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
-import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { CloudVolume } from '../../ports/disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 
 /** EC2 may still give up a disk that it is creating (fact 82). A PersistentVolume that is made before then would name a disk that is gone. */
@@ -19,12 +19,16 @@ export function waitForNew(disks: readonly CloudVolume[], situation: Situation):
   return { effect: 'changes', items, because: `EC2 still creates ${counted(items.length, 'volume')}` };
 }
 
-/** Where the step has just made a disk from one of these snapshots, and needs one again. */
-export function vanishedText(snapshots: readonly CloudSnapshot[], { justDone }: Situation): string | undefined {
-  const used = new Set(justDone?.().map(snapshotUsedBy));
-  const again = snapshots.find(({ id }) => used.has(id));
-  return (
-    again &&
-    `EC2 does not show the volume that was just made from ${again.id}. It deletes one at once if you may not use its KMS key. Check that right before you say yes`
-  );
+/**
+ * Items whose disk the step has just asked for only wait. EC2 may show that disk late, or have deleted it (fact 82).
+ * After a resume or an answer, the step asks EC2 once more.
+ */
+export function onceOnly(items: readonly Item[], { justDone }: Situation): Item[] {
+  const asked = new Set(justDone?.().map(({ body }) => body['token']));
+  return items.map((item) => {
+    const [change] = item.changes;
+    if (!change || !asked.has(change.body['token'])) return item;
+    const because = `EC2 does not show the new volume ${change.object.name}. It deletes one at once if you may not use its KMS key. Get that right, then resume`;
+    return { key: item.key, changes: [], ready: 0, because };
+  });
 }

@@ -11,6 +11,7 @@ import { laterCopies } from '../../inventory/later-life.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
 import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { lastBound } from '../../inventory/saved-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -21,7 +22,7 @@ import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
-import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { isBoundByHand } from '../pv/rebind-changes.ts';
 import { SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from '../pv/wanted-claims.ts';
@@ -38,7 +39,7 @@ import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
-import { vanishedText, waitForNew } from './new-disks.ts';
+import { onceOnly, waitForNew } from './new-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import {
   blockedByOrphans,
@@ -114,7 +115,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
     ...untagged,
   ];
-  const dumped = dumpedClaimsIn(objects, given.namespace);
+  const dumped = dumpedClaimsIn([...objects, ...lastBound(situation, targetTime(world))], given.namespace);
   const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
   const orphans =
     open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation) : [];
@@ -241,13 +242,14 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const are = found.length === 1 ? 'The volume of 1 claim is' : `The volumes of ${found.length} claims are`;
   return {
     effect: 'changes',
-    items: placed.map((one) => itemOf(one, one.zone ?? '', situation)),
+    items: onceOnly(
+      placed.map((one) => itemOf(one, one.zone ?? '', situation)),
+      situation,
+    ),
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
     wrong: `${are} gone. Snapshots are left`,
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
-    mind:
-      vanishedText(snapshots, situation) ??
-      'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
+    mind: 'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
     ...lost,
     evidence: [
       snapshotTable(

@@ -95,7 +95,7 @@ export function barestOf(
   const dumps = dumped.flatMap((dump): Bare[] => {
     const { claim: of, handle } = pvFactsOf(dump);
     const isOwn = of
-      ? of.namespace === claim.namespace && (of.name === claim.name || dump.metadata.name === chosen)
+      ? (of.namespace === claim.namespace && of.name === claim.name) || dump.metadata.name === chosen
       : dump.metadata.name === claim.wasOn || (chosen !== undefined && isNamed(asCandidate({ dump }), chosen));
     if (!isOwn) return [];
     const disk = cloud?.volumes.find(({ id }) => id === handle);

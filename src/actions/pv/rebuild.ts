@@ -19,6 +19,7 @@ import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { otherDriverText, unseenText } from './dump-notes.ts';
+import { originalsOf } from './originals.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
 import {
   barestOf,
@@ -79,6 +80,8 @@ interface Seen {
   readonly copied: readonly string[];
   /** The dumped volumes, by the name of their claim in this namespace. */
   readonly earlier: ReadonlyMap<string, KubeObject>;
+  /** By the id of a copy: the PersistentVolume of its original. */
+  readonly originals: ReadonlyMap<string, KubeObject>;
 }
 
 /**
@@ -138,6 +141,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
     earlier: earlierIn(dumped, claims, given.namespace),
+    originals: await originalsOf(seen.cloud?.volumes ?? [], pvs, world, situation),
     replacements: await replacementsIn(
       seen,
       { known: pvs, dumped: dumped.map(pvFactsOf) },
@@ -343,7 +347,7 @@ function askWhich({ claim }: Match, names: readonly string[], { dumped }: Seen):
 function manifestOf(
   { claim, live }: Match,
   { disk, dump }: Bare,
-  { classes, databases, manifests, dumped, earlier }: Seen,
+  { classes, databases, manifests, dumped, earlier, originals }: Seen,
   taken: ReadonlySet<string>,
 ) {
   if (dump) return keptOf(dump, claim);
@@ -360,7 +364,8 @@ function manifestOf(
     ...(claim.storageClass === undefined && storageClass !== undefined && { storageClass }),
   };
   const was = claim.chosen === undefined ? undefined : dumped.find((one) => pvFactsOf(one).handle === disk.id);
-  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, was ?? earlier.get(claim.name));
+  const known = was ?? originals.get(disk.id) ?? earlier.get(claim.name);
+  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, known);
 }
 
 function itemOf({ claim }: Match, manifest: KubeObject, { endpoint }: Situation): Item {

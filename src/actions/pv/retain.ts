@@ -53,9 +53,9 @@ type Input = z.infer<typeof input>;
 interface Seen {
   /** Those asked for and all others over one of their volumes. */
   readonly volumes: readonly PvFacts[];
-  /** By name: the manifests of those that are being deleted. */
+  /** By name: the manifests of those that are being deleted, and that are not both kept and saved yet. */
   readonly leaving: ReadonlyMap<string, JsonObject>;
-  /** Those that this run has kept, and whose objects have gone since. */
+  /** Those that a run has saved, and whose objects have gone since. */
   readonly gone: readonly PvFacts[];
   /** Names that were asked for and are not there. */
   readonly missing: readonly string[];
@@ -74,6 +74,7 @@ interface Seen {
 /**
  * First action of any recovery (fact 1): with policy Delete the data is destroyed when the claim is deleted. This works on a
  * Terminating PV too. Its object may then disappear while its volume stays, so the Change saves it (fact 43).
+ * One that has policy Retain already gets the same Change, only to be saved.
  * The volumes keep policy Retain: drctl never sets Delete.
  */
 export const pvRetain = defineAction<ReadWorld, Input, Seen>({
@@ -90,9 +91,11 @@ export const pvRetain = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const kube = world.kube(situation.endpoint);
   const leaving = new Map<string, JsonObject>();
+  const saved = new Set(withSaved([], situation).map(nameOf));
   const read = (object: KubeObject): PvFacts => {
-    if (object.metadata.deletionTimestamp !== undefined) leaving.set(object.metadata.name, toSave(object));
-    return pvFactsOf(object);
+    const pv = pvFactsOf(object);
+    if (pv.terminating && (pv.policy !== 'Retain' || !saved.has(pv.name))) leaving.set(pv.name, toSave(object));
+    return pv;
   };
   const [facts, selected] = await Promise.all([
     kube.facts('v1', 'PersistentVolume', {}, read),
@@ -198,7 +201,7 @@ function plan(
   if (volumes.length === 0 && gone.length > 0)
     return {
       effect: 'satisfied',
-      because: `${counted(gone.length, 'volume')} got policy Retain`,
+      because: `${counted(gone.length, 'volume')} had policy Retain in time`,
       ...mindOf(goneText(gone)),
     };
   if (volumes.length === 0 && loose > 0)
@@ -214,7 +217,9 @@ function plan(
       because: `${scopeOf(given)} matches no PersistentVolume: none is left to be kept. The manifests have ${counted(dumped, 'volume')}`,
     };
   if (volumes.length === 0 && !again) return nothingLeft(given, snapshots, meant);
-  const items = volumes.filter((pv) => pv.policy !== 'Retain').map((pv) => itemOf(pv, endpoint, leaving.get(pv.name)));
+  const items = volumes
+    .filter((pv) => pv.policy !== 'Retain' || leaving.has(pv.name))
+    .map((pv) => itemOf(pv, endpoint, leaving.get(pv.name)));
   const { mind } = mindOf(goneText(gone), writtenBackText(volumes));
   if (items.length === 0)
     return {
@@ -222,8 +227,20 @@ function plan(
       because: `all ${volumes.length} PersistentVolumes have policy Retain`,
       ...(mind !== undefined && { mind }),
     };
-  const because = `${items.length} of ${volumes.length} would not be kept`;
-  const wrong = `${counted(items.length, 'volume')} ${items.length === 1 ? 'is not protected from the deletion of its claim' : 'are not protected from the deletion of their claims'}`;
+  const open = volumes.filter(({ policy }) => policy !== 'Retain').length;
+  if (open === 0) {
+    const wrong = `Somebody has deleted ${counted(items.length, 'PersistentVolume')} with policy Retain`;
+    return {
+      effect: 'changes',
+      items,
+      because: 'drctl saves each object before it goes',
+      wrong,
+      evidence,
+      ...mindOf(mind),
+    };
+  }
+  const because = `${open} of ${volumes.length} would not be kept`;
+  const wrong = `${counted(open, 'volume')} ${open === 1 ? 'is not protected from the deletion of its claim' : 'are not protected from the deletion of their claims'}`;
   return { effect: 'changes', items, because, wrong, evidence, ...(mind !== undefined && { mind }) };
 }
 
@@ -234,7 +251,7 @@ function goneText(gone: readonly PvFacts[]): string | undefined {
   );
   return gone.length === 0
     ? undefined
-    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object went after it got policy Retain. drctl has saved it for the next 10 runs with this state, within a week. For other runs, put it among the manifests`;
+    : `somebody had deleted PersistentVolume ${each.join(', ')}. The object is gone, and its disk was kept. drctl has saved it for the next 10 runs with this state, within a week. For other runs, put it among the manifests`;
 }
 
 /** Where a manifest has another policy, the next sync or apply sets that again: what drctl writes lasts until then. */
@@ -278,7 +295,7 @@ function scopeOf({ namespace, selector }: Input): string {
 
 function itemOf(pv: PvFacts, endpoint: 'cluster' | 'argocd', saves: JsonObject | undefined): Item {
   const of = pv.claim ? `volume of ${pv.claim.namespace}/${pv.claim.name}` : 'volume of no claim';
-  const because = `${of}, ${pv.phase}${pv.terminating ? ', Terminating' : ''}, policy ${pv.policy}`;
+  const because = `${of}, ${pv.phase}${pv.terminating ? ', Terminating' : ''}, policy ${pv.policy}${saves ? '; drctl saves its object' : ''}`;
   return {
     key: pv.name,
     changes: [{ ...retainPv(pv, endpoint, because), ...(saves && { saves }) }],

@@ -12,7 +12,7 @@ const EBS_CSI = 'ebs.csi.aws.com';
 /**
  * The PersistentVolume of a disk, as its provisioner made it. The disk tells size and zone. Filesystem or block, class, mount options
  * and access modes are not in its tags: the claim's manifest and its class say them, or nobody does, and the text says what is missing.
- * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a dump of a volume on this disk, or on the claim's last one:
+ * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a volume on this disk, on its original, or on the claim's last one:
  * a copy of that disk has its filesystem, whatever the class says today.
  */
 export function volumeForDisk(

@@ -53,7 +53,9 @@ describe('ebs/restore', () => {
     const waiting = await planWith({ volumes: volumes.map((one) => ({ ...one, state: 'creating' })) });
     expect(waiting).toMatchObject({ effect: 'changes', items: [{ changes: [] }] });
     const vanished = { ...IMPACT, justDone: () => first };
-    expect(await planWith({}, vanished)).toMatchObject({ mind: expect.stringContaining('KMS key') as string });
+    expect(await planWith({}, vanished)).toMatchObject({
+      items: [{ changes: [], because: expect.stringContaining('KMS key') as string }],
+    });
     // a disaster later, that loss is an old one
     const later = JSON.stringify(await planWith({ volumes }, { impactAt: '2026-12-20T10:00:00Z' }));
     expect(later).not.toContain('What was written');

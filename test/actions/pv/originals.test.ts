@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
+import { ec2Volume, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { changesIn, planIn } from '../planning.ts';
+
+const CLAIM =
+  '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: files}, spec: {accessModes: [ReadWriteOnce], storageClassName: gp3}}';
+const CLASS = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  metadata: { name: 'gp3' },
+  provisioner: 'ebs.csi.aws.com',
+};
+
+it.each([
+  ['is there', { volumeId: 'vol-0' }, [ec2Volume('vol-0')], 'xfs'],
+  ['is gone', { volumeId: 'vol-0' }, [], 'xfs'],
+  ['is not named by the copied snapshot', { volumeId: 'vol-ffffffff', isCopied: true as const }, [], 'xfs'],
+  ['is not that of the snapshot', { volumeId: 'vol-7' }, [], 'ext4'],
+])('the filesystem of a disk from a snapshot, where the disk of an xfs volume %s', async (_, source, disks, fsType) => {
+  const pv = pvObject({ claim: 'shop/files' });
+  const spec = { ...(pv['spec'] as object), csi: { driver: CLASS.provisioner, volumeHandle: 'vol-0', fsType: 'xfs' } };
+  const planned = await planIn(
+    pvRebuild,
+    { namespace: 'shop', manifests: '/m' },
+    {
+      objects: [namespaceObject(), nodeObject(), CLASS, { ...pv, spec }],
+      files: [{ path: '/m/claim.yaml', text: CLAIM }],
+      volumes: [...disks, ec2VolumeFor('vol-1', 'files', { snapshotId: 'snap-0' })],
+      snapshots: [{ id: 'snap-0', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags: {}, ...source }],
+    },
+    { choices: { 'shop/files': 'vol-1' } },
+  );
+  expect(changesIn(planned)).toMatchObject([{ after: { spec: { csi: { volumeHandle: 'vol-1', fsType } } } }]);
+});
