@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withinBudget } from '../../src/engine/performing/budget.ts';
+import { withinBudget } from '../../src/engine/planning/budget.ts';
 import { coverStep, type Approved } from '../../src/engine/planning/cover.ts';
 import type { DrainReason } from '../../src/engine/drain.ts';
 import { Drain } from '../../src/engine/drain.ts';

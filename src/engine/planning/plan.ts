@@ -16,6 +16,7 @@ import type { Identity, Target } from '../../model/target.ts';
 import { environmentOf, instancesOf, type Environment, type Instance } from './environment.ts';
 import { actionOf, inputOf, lookAt, plannedStepOf, touchesOf, type Look, type PlanContext } from './look.ts';
 import { phasesWithConsequences } from './foreseen.ts';
+import { blockedOverBudget } from './budget.ts';
 import { maskEarlier } from './mask.ts';
 
 export interface PlanRequest {
@@ -94,7 +95,7 @@ async function finish(seen: Assembled, request: PlanRequest, out: PlanContext): 
     // What a step does whose input is not known yet may concern anything.
     return look && (look.input !== undefined || step.effect !== 'unknown') ? touchesOf(look, out) : ANYTHING;
   };
-  const masked = maskEarlier(found.phases, scopes);
+  const masked = maskEarlier(blockedOverBudget(found.phases, request.runbook.budget), scopes);
   return { looks: found.looks, phases: endHolds(masked, request) };
 }
 

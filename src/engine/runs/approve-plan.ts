@@ -63,7 +63,7 @@ function notYet([first, ...more]: readonly PlannedStep[], plan: Plan): string {
   if (!first) return '';
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more step')})`;
   const protects = plan.phases.some(({ steps }) => steps.some((step) => step.protects));
-  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects the data, and then ' : ''}asks what to do with that step. `;
+  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects the data, and then ' : ''}stops at that step. `;
 }
 
 function planCard(plan: Plan, target: string, differences: readonly string[]): Card {

@@ -8,7 +8,7 @@ import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import { CANNOT_SEE } from '../../ports/read-world.ts';
 import { spentChanges } from '../../journal/fold.ts';
 import { betweenBatches } from './batches.ts';
-import { withinBudget } from '../performing/budget.ts';
+import { withinBudget } from '../planning/budget.ts';
 import type { RunContext } from './run-context.ts';
 import { DEFAULT_TIMEOUT, pauseAfter } from '../time.ts';
 import { isCovered } from './ask-uncovered.ts';
@@ -58,6 +58,7 @@ export async function unblock(instance: Instance, context: RunContext): Promise<
   for (;;) {
     const planned = await planOnce(loop);
     if (planned === 'stopped') return false;
+    if (!planned.protects) assertBudget(planned, context);
     if (planned.effect !== 'blocked') return true;
     const turn = await turnOf(planned, loop);
     if (turn !== 'again') return turn !== 'stopped';
@@ -169,17 +170,23 @@ function beforeDoubts(planned: PlannedStep, { instance, gated }: StepLoop): Plan
 async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   const { context, instance } = loop;
   if (changesOf(planned).length === 0) return waitOn(planned, loop);
+  // nobody is asked for a yes that cannot be followed
+  if (!planned.protects) assertBudget(planned, context);
   const isStale = watchForAnswers(context);
   if (!(await passGate(planned, loop))) return 'stopped';
   const first = approvedProtection(planned, loop);
   if (first.length > 0) return perform(first, planned, loop, isStale);
   const covered = await isCovered(planned, loop);
   if (covered !== 'covered') return covered;
-  withinBudget(changesOf(planned), spentChanges(context.recorder.state), context.runbook.budget);
+  assertBudget(planned, context);
   const batch = nextBatch(planned.items, context.approvals.orderOf(instance.id), instance.step.rollout);
   if (!(await betweenBatches(batch, planned, loop))) return 'stopped';
   if (batch.items.every((item) => item.ready === 0)) return waitOn({ ...planned, items: batch.items }, loop);
   return perform(batch.items, planned, loop, isStale);
+}
+
+function assertBudget(planned: Pick<PlannedStep, 'items'>, { recorder, runbook }: RunContext): void {
+  withinBudget(changesOf(planned), spentChanges(recorder.state), runbook.budget);
 }
 
 /** An answer by a flag takes less than this many milliseconds, and needs no second look. */
@@ -202,7 +209,7 @@ function approvedProtection(planned: PlannedStep, { instance, context, regressed
   const open = new Set(verdict.changes);
   const items = planned.items.filter(({ changes, ready }) => ready > 0 && !changes.some((one) => open.has(one)));
   if (items.length === 0 || !verdictOn({ ...planned, items }, instance, context).covered) return [];
-  withinBudget(changesOf({ items }), spentChanges(context.recorder.state), context.runbook.budget);
+  assertBudget({ items }, context);
   return items;
 }
 

@@ -1,7 +1,7 @@
 import { isDrctlError } from '../../model/errors.ts';
 import { changesOf } from '../../model/plan.ts';
 import { spentChanges } from '../../journal/fold.ts';
-import { withinBudget } from '../performing/budget.ts';
+import { withinBudget } from '../planning/budget.ts';
 import type { RunContext } from './run-context.ts';
 import { verdictOn } from './verdict.ts';
 import type { Instance } from '../planning/environment.ts';

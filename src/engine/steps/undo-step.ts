@@ -8,7 +8,7 @@ import type { Step } from '../../model/runbook.ts';
 import { spentChanges, type ChangeState, type RunState } from '../../journal/fold.ts';
 import { CANNOT_SEE, type ReadWorld } from '../../ports/read-world.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
-import { withinBudget } from '../performing/budget.ts';
+import { withinBudget } from '../planning/budget.ts';
 import type { RunContext } from './run-context.ts';
 import { baseOf, type Instance } from '../planning/environment.ts';
 import { actionOf } from '../planning/look.ts';

@@ -1,0 +1,69 @@
+import type { Change } from '../../model/change.ts';
+import { DrctlError, isDrctlError } from '../../model/errors.ts';
+import { labelOf, objectKeyOf, type ObjectRef } from '../../model/object-ref.ts';
+import { changesOf, type PlannedPhase, type PlannedStep } from '../../model/plan.ts';
+import { certainDeletions } from './foreseen.ts';
+
+/**
+ * How many objects of a kind a run may delete is declared by the runbook and counted over the whole run, one per object
+ * uid, unknown outcomes included (promise 4). `spent` holds what earlier Changes of this run deleted or may have deleted.
+ */
+export function withinBudget(
+  planned: readonly Change[],
+  spent: readonly Change[],
+  budget: Readonly<Record<string, number>>,
+): void {
+  const used = new Map<string, Set<string>>();
+  for (const change of [...spent, ...planned])
+    for (const object of deletedBy(change)) {
+      const { kind } = object;
+      const objects = used.get(kind) ?? new Set<string>();
+      used.set(kind, objects.add(object.uid ?? objectKeyOf(object)));
+      const allowed = Object.hasOwn(budget, kind) ? (budget[kind] ?? 0) : 0;
+      if (objects.size > allowed) throw overBudget(object, allowed, objects.size);
+    }
+}
+
+/** By the Change itself, and by controllers because of it. */
+export function deletedBy(change: Change): ObjectRef[] {
+  const own = change.risk === 'destructive' ? [change.object] : [];
+  return [...own, ...certainDeletions(change).map(({ object }) => object)];
+}
+
+function overBudget(object: ObjectRef, allowed: number, wanted: number): DrctlError {
+  return new DrctlError(
+    'OverBudget',
+    'user',
+    `${labelOf(object)} would be deletion number ${wanted} of kind ${object.kind}; the runbook allows ${allowed}`,
+    {
+      exit: 'refused',
+      nextSteps: [
+        `if this is meant, declare "budget: {${object.kind}: ${wanted}}" in the runbook and have it reviewed. A shipped runbook needs a copy, and a new run: abort an open one first`,
+        'if a deployer would prune it: put it back into Git until the run is over',
+      ],
+    },
+  );
+}
+
+/** Shows each step as blocked that the run would refuse. One that protects does what it may first, so it stays as it is. */
+export function blockedOverBudget(
+  phases: readonly PlannedPhase[],
+  budget: Readonly<Record<string, number>>,
+): PlannedPhase[] {
+  let spent: Change[] = [];
+  const judged = (step: PlannedStep): PlannedStep => {
+    const deleting = changesOf(step).filter((change) => deletedBy(change).length > 0);
+    try {
+      withinBudget(deleting, spent, budget);
+      spent = [...spent, ...deleting];
+      return step;
+    } catch (error) {
+      if (!isDrctlError(error, 'OverBudget')) throw error;
+      const { message: because, nextSteps: next } = error;
+      return step.protects
+        ? step
+        : { ...step, effect: 'blocked', because, mind: because, next, items: [], foreseen: changesOf(step) };
+    }
+  };
+  return phases.map((phase) => ({ ...phase, steps: phase.steps.map(judged) }));
+}
