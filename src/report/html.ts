@@ -164,7 +164,11 @@ function leftovers(report: Report): string[] {
   const rows = left.map((one) => [...rowOf(one), '']);
   return [
     `<h2>${leftTitle(report)}</h2>`,
-    ...table(['Object', 'What is left', 'To undo it', 'Mind', 'Who, by when'], rows, 'Nothing is left switched.'),
+    ...table(
+      ['Object', 'What is left', 'To undo it', 'Mind', 'Who, by when'],
+      rows,
+      'This run has left nothing switched.',
+    ),
     ...(kept.length === 0
       ? []
       : [

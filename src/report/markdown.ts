@@ -129,7 +129,7 @@ function leftovers(report: Report): string[] {
   const columns = ['Object', 'What is left', 'To undo it', 'Mind', 'Step'];
   const safe = ['Object', 'What keeps it', 'To give that up', 'Mind', 'Step'];
   return [
-    ...section(leftTitle(report), columns, left.map(rowOf), 'Nothing is left switched.'),
+    ...section(leftTitle(report), columns, left.map(rowOf), 'This run has left nothing switched.'),
     ...(kept.length > 0 ? section(KEPT_TITLE, safe, kept.map(rowOf), '') : []),
   ];
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { application, listed } from './application.ts';
-import { after, applying, claimed, make } from './objects.ts';
+import { application, listed, prune } from './application.ts';
+import { after, applying, claimed, make, patching } from './objects.ts';
 
 const claim = claimed('data-db-0', 'Delete');
 
@@ -43,3 +43,13 @@ test.each([
     expect(found.some((one) => one.includes('data-db-0'))).toBe(isAsked);
   },
 );
+
+test('a Backup that Argo CD prunes is in doubt, and not lost: its files stay', () => {
+  const resources = [listed('Backup', 'nightly', { group: 'velero.io', requiresPruning: true })];
+  const shop = application({ resources, spec: { syncPolicy: {} } });
+  const found = after(
+    [shop, make('velero.io/v1 Backup shop/nightly')],
+    patching(shop, { spec: { syncPolicy: prune } }),
+  );
+  expect(found).toEqual([expect.stringContaining('unknown')]);
+});

@@ -1,27 +1,40 @@
+import { fieldOf } from '../../inventory/fields.ts';
+import type { Situation } from '../../model/action.ts';
+import type { Change } from '../../model/change.ts';
+import { holdMarksIn } from '../../model/hold-mark.ts';
 import type { ApplicationFacts } from './survey.ts';
 import { STATEFUL } from './unfreeze-reasons.ts';
 
-/** A sync that the step has set off began within this many milliseconds. */
-const JUST_NOW = 600_000;
-
-/** The step ends once auto-sync is on. This says what the sync deletes of data, whether it has run yet or not. `now`: ms since 1970. */
-export function deletedSince(applications: readonly ApplicationFacts[], now: number): string | undefined {
+/** The step ends once auto-sync is on. This says what a sync has deleted of data since the freeze, and what the next one may delete. */
+export function deletedSince(applications: readonly ApplicationFacts[], { justDone }: Situation): string | undefined {
+  const written = Map.groupBy(justDone?.() ?? [], ({ object }) => object.uid);
   const texts = applications
     .filter(({ acts, cluster }) => acts && cluster !== 'other')
-    .flatMap(({ name, prunes, prunable, pruned }) => {
-      const done = pruned.filter(({ at }) => now - Date.parse(at) < JUST_NOW);
-      const [coming, gone] = [dataAmong(prunes ? prunable : []), dataAmong(done)];
-      if (gone) return `the last sync of Application ${name}, at ${done[0]?.at ?? ''}, DELETED ${gone}`;
-      return coming ? `the next sync of Application ${name} may DELETE ${coming}` : [];
+    .flatMap(({ name, uid, prunes, prunable, pruned }) => {
+      const freezes = (written.get(uid) ?? []).flatMap(freezesEndedBy);
+      const done = pruned.filter(({ at }) => freezes.some((time) => Date.parse(at) > time));
+      const left = prunes ? prunable.filter(({ label }) => !done.some((one) => one.label === label)) : [];
+      return [
+        ...dataAmong(done).map((what) => `since the freeze, a sync of Application ${name} has DELETED ${what}`),
+        ...dataAmong(left).map((what) => `the next sync of Application ${name} may DELETE ${what}`),
+      ];
     });
-  return texts.length === 0 ? undefined : firstOf(texts, '; ');
+  return texts.length === 0
+    ? undefined
+    : `${firstOf(texts, '; ')}. Claims can go with that. See which are there: drctl volumes`;
 }
 
-function dataAmong(objects: ApplicationFacts['prunable']): string {
-  return firstOf(
-    objects.flatMap(({ kind, label }) => (STATEFUL.has(kind) ? label : [])),
-    ', ',
-  );
+/** When each began, in ms since 1970. The marks say so that the Change takes off. */
+function freezesEndedBy({ before }: Change): number[] {
+  const all = Object.entries(fieldOf(before, 'metadata', 'annotations') ?? {});
+  const texts = all.filter((one): one is [string, string] => typeof one[1] === 'string');
+  return Object.values(holdMarksIn(Object.fromEntries(texts))).map(({ at = '' }) => Date.parse(at));
+}
+
+/** One text, or none. */
+function dataAmong(objects: ApplicationFacts['prunable']): string[] {
+  const labels = objects.flatMap(({ kind, label }) => (STATEFUL.has(kind) ? label : []));
+  return labels.length === 0 ? [] : [firstOf(labels, ', ')];
 }
 
 function firstOf(texts: readonly string[], between: string): string {

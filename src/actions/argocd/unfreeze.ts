@@ -194,7 +194,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       effect: 'satisfied',
       because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
       ...mindOf(
-        deletedSince(applications, seen.now),
+        deletedSince(applications, situation),
         seen.mind,
         byHandOnly(applications).mind,
         failedSyncs(applications),

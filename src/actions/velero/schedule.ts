@@ -96,6 +96,10 @@ function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): 
       effect: isThere ? 'satisfied' : 'blocked',
       because: `none of ${schedules.length} Schedules in namespace ${given.veleroNamespace} ${given.namespace === '' ? 'makes backups' : `backs ${given.namespace} up`}`,
       next: [showLine('schedules.velero.io', undefined, given.veleroNamespace), ...(isThere ? [] : [WHERE_VELERO])],
+      ...(isThere &&
+        given.state === 'as-before' && {
+          mind: `no Schedule of Velero makes backups${given.namespace === '' ? '' : ` of ${given.namespace}`}`,
+        }),
     };
   const items =
     given.state === 'paused'

@@ -342,7 +342,15 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
     .map((one) => ({
       ...reactionOf(one, `${nameOf(application)} prunes ${why}`),
       ...(!known && { may: true as const }),
-    }));
+    }))
+    .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one));
+}
+
+/** To delete the object of a Backup leaves its files and snapshots (velero docs: backup-reference, "Deleting Backups"). */
+function onlyObject({ thing, through }: Reaction): Reaction {
+  const then = 'Velero lists it again only if its storage has it. To keep it, annotate it with';
+  const keep = 'argocd.argoproj.io/sync-options=Prune=false';
+  return { thing, through: `${through}. ${then} ${keep}`, data: 'unknown', may: true };
 }
 
 function reactionOf({ thing, seen, isUnlisted, isRemote }: Managed, through: string): Reaction {

@@ -55,9 +55,12 @@ it.each([
   ['has pruned', { operationState: PRUNED }, 'DELETED'],
   ['will prune', { resources: [{ ...DATA, requiresPruning: true }] }, 'may DELETE'],
   ['had pruned, and has in its source again', { operationState: PRUNED, resources: [DATA] }, undefined],
-  ['pruned long ago', { operationState: { ...PRUNED, startedAt: '2026-01-01T00:00:00Z' } }, undefined],
+  ['pruned before the freeze', { operationState: { ...PRUNED, startedAt: BEFORE } }, undefined],
   ['pruned in a dry run', { operationState: { ...PRUNED, operation: { sync: { dryRun: true } } } }, undefined],
 ])('the end of an unfreeze, about a claim that Argo CD %s', async (_, status, said) => {
-  const planned = await new Hub(app('shop', { status })).plan('unfreeze', ALL, of('home', {}, true));
+  const hub = new Hub(app('shop'));
+  for (const action of ['freeze', 'unfreeze'] as const) await hub.carryOut(action, ALL, of('home', {}, true));
+  hub.objects = hub.objects.map((one) => (one.kind === 'Application' ? app('shop', { status }) : one));
+  const planned = await hub.plan('unfreeze', ALL, of('home', {}, true));
   expect(/(DELETED|may DELETE) PersistentVolumeClaim shop\/data/.exec(planned.mind ?? '')?.[1]).toBe(said);
 });
