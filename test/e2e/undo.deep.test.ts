@@ -42,6 +42,8 @@ beforeEach(() => place.reset());
 afterAll(() => place.close());
 
 async function cordoned(): Promise<string> {
+  // while a disk waits for its deletion, drctl asks before it opens a node again
+  assertCode(await place.run(['run', 'keep-volumes', '--param', 'namespace=shop', '--yes']), 0);
   const ran = await place.run(['run', file, '--yes', '--json']);
   assertCode(ran, 0);
   expect(documentOf(ran).leftovers).toHaveLength(1);
