@@ -5,7 +5,7 @@ import type { RunState } from '../journal/fold.ts';
 import { minuteAt, minuteOf } from '../journal/run-id.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { RunStore } from '../ports/run-store.ts';
-import { newestFirst } from './earlier-run.ts';
+import { newestFirst } from './newest-runs.ts';
 
 /** A recovery does not wait while old journals are read. */
 const LOOKED_AT = 10;
