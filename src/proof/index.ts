@@ -181,7 +181,8 @@ async function claimsIn(
   );
   const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
   const cloud = await disksOf([...new Set(ids)], world);
-  const place = { namespace, claims, volumes: owned, now: targetTime(world) };
+  const sources = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
+  const place = { namespace, claims, volumes: owned, sources, choices, now: targetTime(world) };
   const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
   const missing =
     from === undefined
@@ -197,11 +198,9 @@ async function claimsIn(
             began,
             setAside,
             givenUp,
-            choices,
           },
           world.cloud,
         );
-  const sources = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
   const own = endpoint === 'cluster' ? before.filter((one) => one.namespace === namespace) : [];
   const stand = claimFindings({
@@ -214,7 +213,6 @@ async function claimsIn(
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
-    sources,
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
     byHand: boundByHand(
       claims,
@@ -227,7 +225,6 @@ async function claimsIn(
     dumped: dumpedDisksOf(namespace, said),
     paired: said.pairedIn(namespace, since),
     chosen: new Set(chosen.filter((one) => !said.isOfPrimary(one, choices[one] ?? ''))),
-    choices,
     givenUp: new Set(givenUp),
     before: Map.groupBy(own, ({ claim }) => claim),
     ...(cloud && { cloud }),

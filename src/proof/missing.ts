@@ -1,4 +1,5 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
+import type { Source } from '../inventory/copies.ts';
 import type { DumpedClaim } from '../inventory/dumped-claims.ts';
 import { claimIn, type Stray } from '../inventory/strays.ts';
 import { isThere, taggedSnapshots } from '../inventory/disks.ts';
@@ -32,6 +33,8 @@ interface Place {
   readonly givenUp: readonly string[];
   /** By claim, with its namespace: what a person has chosen for it. */
   readonly choices: Readonly<Record<string, string>>;
+  /** By the id of a disk that was made from a snapshot. */
+  readonly sources: ReadonlyMap<string, Source>;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -71,13 +74,15 @@ function withoutObject({ namespace, claims, volumes, strays, since, isSaid, now 
 }
 
 /** Volumes of the manifests whose claims nobody has made. A program may make one later, as for a user who logs in. */
-function onlyDumped({ namespace, claims, volumes, dumped, choices }: Place): Finding[] {
+function onlyDumped({ namespace, claims, volumes, dumped, choices, sources }: Place): Finding[] {
   const there = new Set(claims.map(({ name }) => name));
   const made = new Set(volumes.map(({ name }) => name));
   const users = new Map(
-    volumes.flatMap(({ name, handle, phase, claim }) =>
-      phase === 'Bound' && claim ? [[ec2VolumeIdOf(handle) ?? name, `${claim.namespace}/${claim.name}`]] : [],
-    ),
+    volumes.flatMap(({ name, handle, phase, claim }) => {
+      const own = ec2VolumeIdOf(handle) ?? name;
+      if (phase !== 'Bound' || !claim) return [];
+      return [own, sources.get(own)?.disk ?? own].map((one) => [one, `${claim.namespace}/${claim.name}`] as const);
+    }),
   );
   return dumped
     .filter((one) => one.namespace === namespace && !there.has(one.name))
@@ -89,7 +94,9 @@ function onlyDumped({ namespace, claims, volumes, dumped, choices }: Place): Fin
         ? `. ${volume} of the manifests waits for it, until its program makes the claim. To make it now: --choose ${namespace}/${name}=${volume}`
         : `, and neither is ${volume}, which the manifests have for it`;
       const why =
-        user === undefined ? unused : `. Claim ${user} uses ${disk ?? volume}, which the manifests have for it`;
+        user === undefined
+          ? unused
+          : `. Claim ${user} has the data of ${disk ?? volume}, which the manifests have for it`;
       return [
         { state: 'unseen', text: `Claim ${namespace}/${name} is not there${why}`, look: `kubectl get pv ${volume}` },
       ];

@@ -1,5 +1,5 @@
 import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/candidate.ts';
-import { isMadeAfter, isReleasedSince } from '../../inventory/lately.ts';
+import { isMadeAfter, isReleasedSince, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
@@ -113,17 +113,29 @@ export function barestOf(
     return only ? { only } : {};
   }
   if (left.length > disks.length) {
-    // the claim was made anew since, or may have been, on a volume of which no cloud says that it is empty
-    const since = left.flatMap(({ pv, cloud: disk }) =>
-      !disk && pv && (impactAt === undefined || isMadeAfter(pv.createdAt, impactAt)) ? [pv.name] : [],
-    );
-    return since.length === left.length && dumps.length > 0 ? { several: [...dumps.map(nameOfBare), ...since] } : {};
+    const live = left.filter(({ cloud: disk }) => !disk || !disks.includes(disk));
+    const isOpen = dumps.length > 0 && live.every((one) => mayNotBeLast(one, dumps, impactAt));
+    return isOpen ? { several: [...all.map(nameOfBare), ...live.flatMap(({ pv }) => pv?.name ?? [])] } : {};
   }
   const [only] = all;
   if (all.length > 1) return dumps.length > 0 ? { several: all.map(nameOfBare) } : {};
   // a copy has the tags of what it was made from: unless ebs/restore made it, a person says whether it is right
   const isCopy = only?.disk?.snapshotId !== undefined && !isOwnCopy(only.disk, situation) && !only.dump;
   return only && !isCopy ? { only } : {};
+}
+
+/** Whether a dumped volume may have the last data of a claim, although the cluster has this other one for it. */
+function mayNotBeLast({ pv, cloud }: Candidate, dumps: readonly Bare[], impactAt: string | undefined): boolean {
+  if (!pv) return false;
+  // the claim was made anew since, or may have been, on a volume of which no cloud says that it is empty
+  if (!cloud && (impactAt === undefined || isMadeAfter(pv.createdAt, impactAt))) return true;
+  const isLater = ({ createdAt }: PvFacts): boolean => pv.phase !== 'Bound' && isMadeAfter(createdAt, pv.createdAt);
+  return dumps
+    .flatMap(({ dump }) => (dump ? pvFactsOf(dump) : []))
+    .filter(
+      ({ handle, createdAt }) => (handle === undefined || handle !== pv.handle) && !isMadeAfter(createdAt, impactAt),
+    )
+    .some((dump) => mayBeGivenUp(pv, impactAt) || isLater(dump));
 }
 
 /** Blocked where the only dump for a claim is of a volume that was not in use at the disaster: an earlier deletion has left it. */

@@ -1,5 +1,5 @@
 import { createObject } from '../../changes/index.ts';
-import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
@@ -19,6 +19,7 @@ import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { otherDriverText, unseenText } from './dump-notes.ts';
+import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
 import {
@@ -120,7 +121,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     async () => claimsIn(await survey(world, scope)),
     // a volume is reserved for its claim, whoever makes that
-    (all) => (isWhole(given) ? claimsBeside(all, given.namespace) : []),
+    (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),
   );
   const dumped = dumpedIn(objects, pvs, situation);
   const named = [...dumped.map((one) => pvFactsOf(one).handle), ...claims.map(({ chosen }) => chosen)];
@@ -141,7 +142,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
     earlier: earlierIn(dumped, claims, given.namespace),
-    originals: await originalsOf(seen.cloud?.volumes ?? [], pvs, world, situation),
+    originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
     replacements: await replacementsIn(
       seen,
       { known: pvs, dumped: dumped.map(pvFactsOf) },
@@ -177,7 +178,9 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     ...barestOf(match, seen, situation),
   }));
   const unclear = options.find(({ several }) => several);
-  if (unclear?.several) return askWhich(unclear.match, unclear.several, seen);
+  if (unclear?.several) return askWhich(unclear.match, unclear.several, seen.dumped, situation);
+  const gone = chosenAndGone(seen.expected, seen.dumped, seen.survey);
+  if (gone) return gone;
   const [stale] = options.flatMap(({ match, only }) => (only && staleDump(match, only, situation, seen.now)) ?? []);
   if (stale) return stale;
   const found = options.flatMap(({ match, only }) =>
@@ -327,21 +330,6 @@ function foreignDisks(
   );
   const elsewhere = (cloud?.elsewhere ?? []).filter((disk) => missing.has(claimIn(disk)?.name ?? ''));
   return [...unclear, ...elsewhere].filter(({ clusters }) => clusters.length > 0);
-}
-
-/** The manifests hold several PersistentVolumes for the claim, or another one than its disk's tags say: pv/rebind does not see them. */
-function askWhich({ claim }: Match, names: readonly string[], { dumped }: Seen): Planned {
-  const of = `${claim.namespace}/${claim.name}`;
-  const stateOf = (name: string): string => {
-    const phase = dumped.map(pvFactsOf).find((one) => isNamed({ pv: one }, name))?.phase;
-    return phase === 'Bound' || phase === 'Released' ? `, which was ${phase} in the manifests,` : '';
-  };
-  return {
-    effect: 'blocked',
-    because: `${names.length} volumes could be that of ${of}: ${names.join(', ')}`,
-    next: names.map((name) => `if ${name}${stateOf(name)} is right: --choose ${of}=${name}`),
-    lasting: true,
-  };
 }
 
 function manifestOf(

@@ -1,0 +1,66 @@
+import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import type { Match } from '../../inventory/match.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { withSaved } from '../../inventory/saved-volumes.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import type { Planned, Situation } from '../../model/action.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+import { snapshotsLine } from '../next.ts';
+
+/** The manifests hold several PersistentVolumes for the claim, or another one than the cluster or the tags say: pv/rebind does not see them. */
+export function askWhich(
+  { claim, candidates }: Match,
+  names: readonly string[],
+  dumped: readonly KubeObject[],
+  situation: Situation,
+): Planned {
+  const of = `${claim.namespace}/${claim.name}`;
+  const stateOf = (name: string): string => {
+    const among = (objects: readonly KubeObject[]) => objects.map(pvFactsOf).find((pv) => isNamed({ pv }, name));
+    const live = candidates.find(({ pv }) => pv?.name === name)?.pv;
+    if (live?.phase === 'Released' && live.phaseSince) return `, which is Released since ${live.phaseSince},`;
+    if (among(withSaved([], situation))) return ', which somebody deleted and drctl saved,';
+    const phase = among(dumped)?.phase;
+    return phase === 'Bound' || phase === 'Released' ? `, which was ${phase} in the manifests,` : '';
+  };
+  return {
+    effect: 'blocked',
+    because: `${names.length} volumes could be that of ${of}: ${names.join(', ')}`,
+    next: names.map((name) => `if ${name}${stateOf(name)} is right: --choose ${of}=${name}`),
+    lasting: true,
+  };
+}
+
+/** Blocked where a person has chosen a dumped volume whose disk EC2 does not have. */
+export function chosenAndGone(
+  claims: readonly ExpectedClaim[],
+  dumped: readonly KubeObject[],
+  { cloud }: Survey,
+): Planned | undefined {
+  if (!cloud) return undefined;
+  const disks = new Map(dumped.map(pvFactsOf).map(({ name, handle }) => [name, ec2VolumeIdOf(handle)]));
+  const there = new Set([...cloud.volumes, ...(cloud.elsewhere ?? [])].map(({ id }) => id));
+  for (const { namespace, name, chosen = '' } of claims) {
+    const id = disks.get(chosen);
+    if (id === undefined || there.has(id)) continue;
+    return {
+      effect: 'blocked',
+      because: `the chosen ${chosen} was on ${id}, and EC2 does not have that disk`,
+      next: [snapshotsLine([id]), `then name one: --choose ${namespace}/${name}=SNAPSHOT`],
+      lasting: true,
+    };
+  }
+  return undefined;
+}
+
+/** Without the dumped volumes that a person has chosen for another claim than their own. */
+export function withoutGivenAway(objects: readonly KubeObject[], { choices = {} }: Situation): KubeObject[] {
+  const takers = new Map(Object.entries(choices).map(([claim, volume]) => [volume, claim]));
+  return objects.filter((one) => {
+    if (one.kind !== 'PersistentVolume') return true;
+    const { name, handle = name, claim } = pvFactsOf(one);
+    const taker = takers.get(name) ?? takers.get(handle);
+    return !claim || taker === undefined || taker === `${claim.namespace}/${claim.name}`;
+  });
+}

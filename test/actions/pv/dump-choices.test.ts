@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import { ec2Volume, namespaceObject, nodeObject, pvObject, type PvOptions } from '../../inventory/objects.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const impactAt = '2026-11-20T10:00:00Z';
+const [JUST_BEFORE, OLDER, NEWER] = ['2026-11-20T09:55:00Z', '2026-10-01T00:00:00Z', '2026-11-10T00:00:00Z'];
+const LONGHORN = { driver: 'driver.longhorn.io', handle: 'a' };
+
+function dumpOf(creationTimestamp: string, more: PvOptions = {}): KubeObject {
+  const dump = pvObject({ ...LONGHORN, name: 'pv-b', handle: 'b', phase: 'Bound', ...more });
+  return { ...dump, metadata: { ...dump.metadata, creationTimestamp } };
+}
+
+function planWith(dump: KubeObject, live: readonly KubeObject[], choices = {}) {
+  const files = [{ path: '/m/pv.yaml', text: JSON.stringify(dump) }];
+  const still = {
+    objects: [namespaceObject(), nodeObject(), ...live],
+    files,
+    volumes: [ec2Volume('vol-0', { tags: {} })],
+  };
+  return planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, still, { impactAt, choices });
+}
+
+it.each<[string, PvOptions, string, boolean]>([
+  ['was released just before the incident', { ...LONGHORN, phaseSince: JUST_BEFORE }, OLDER, true],
+  ['was released at an unknown time', LONGHORN, OLDER, true],
+  ['is of EBS, and was left for another driver', { phaseSince: JUST_BEFORE }, NEWER, true],
+  ['is older, and was made Available by hand', { ...LONGHORN, phase: 'Available', uid: undefined }, NEWER, true],
+  ['is newer, and was released by the incident', { ...LONGHORN, phaseSince: impactAt }, OLDER, false],
+])('beside a dumped volume, the cluster has another that %s', async (_, live, madeAt, isAsked) => {
+  const planned = await planWith(dumpOf(madeAt), [pvObject(live)]);
+  expect(planned.because?.endsWith('could be that of shop/data-kafka-0: pv-b, pv-0')).toBe(isAsked);
+});
+
+it('a chosen dump whose disk is gone says so', async () => {
+  const dump = dumpOf(OLDER, { driver: 'ebs.csi.aws.com', handle: 'vol-9' });
+  expect(blockedBecause(await planWith(dump, [], { 'shop/data-kafka-0': 'pv-b' }))).toContain('was on vol-9');
+});
+
+it('a dump that is chosen for another namespace is not reserved for its old claim', async () => {
+  expect((await planWith(dumpOf(OLDER), [])).effect).toBe('changes');
+  expect((await planWith(dumpOf(OLDER), [], { 'blog/data': 'pv-b' })).effect).toBe('satisfied');
+});
