@@ -157,7 +157,8 @@ function releasedEarlier({ pv }: OwnVolume, { claim, setAside, impactAt, release
   const end = impactAt ?? releasedLast;
   if (end === undefined || pv.phase === 'Bound' || claim.chosen !== undefined) return [];
   // where nothing else answers to the claim, the time that a person gave may well be a little late
-  const tolerance = setAside.length === 0 || impactAt === undefined ? HOUR : SECOND;
+  const isAlone = setAside.length === 0 && (claim.dumpedOn ?? pv.name) === pv.name;
+  const tolerance = isAlone || impactAt === undefined ? HOUR : SECOND;
   if (pv.phaseSince === undefined || Date.parse(pv.phaseSince) + tolerance >= Date.parse(end)) return [];
   if (impactAt === undefined) {
     const early = `${pv.name} is ${pv.phase} since ${pv.phaseSince}, and others of its namespace only since ${end}: an earlier deletion may have left it. Say when the disaster began (--incident-start), or name it in "choose"`;

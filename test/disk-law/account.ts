@@ -26,13 +26,20 @@ export class Account {
   dumpedOn: string | undefined;
   /** Whether the driver writes the name of the cluster on disks. */
   readonly namesClusters: boolean;
+  /** Its disks are of another driver: they have no tags, and nobody can be asked about them. */
+  readonly noCloud: boolean;
   /** By the id of a disk or a snapshot: each write, in order. So an earlier state is a prefix of a later one. */
   readonly #data = new Map<string, string>();
   #now = Date.parse('2026-06-01T00:00:00Z');
   #count = 0;
 
-  constructor(namesClusters: boolean) {
+  constructor(namesClusters: boolean, noCloud: boolean) {
+    this.noCloud = noCloud;
     this.namesClusters = namesClusters;
+  }
+
+  get driver(): string {
+    return this.noCloud ? 'driver.longhorn.io' : 'ebs.csi.aws.com';
   }
 
   get now(): string {
@@ -58,6 +65,7 @@ export class Account {
   }
 
   tagsFor(claim: string, cluster: string, volume: string): Tags {
+    if (this.noCloud) return {};
     const [namespace = '', name = ''] = claim.split('/');
     return {
       'kubernetes.io/created-for/pvc/namespace': namespace,
@@ -83,7 +91,7 @@ export class Account {
   }
 
   makeDisk(tags: Tags, snapshotId?: string): string {
-    const id = this.#next('vol');
+    const id = this.#next(this.noCloud ? 'disk' : 'vol');
     this.disks.set(id, ec2Volume(id, { tags, createTime: this.now, ...(snapshotId !== undefined && { snapshotId }) }));
     this.#data.set(id, this.dataOn(snapshotId ?? ''));
     this.#now += 60_000;
@@ -112,7 +120,17 @@ export class Account {
   objects(): KubeObject[] {
     return [...this.volumes.values()].map(({ name, disk, claim, madeAt, releasedAt }) => {
       const phase = releasedAt === undefined ? 'Bound' : 'Released';
-      const pv = pvObject({ name, claim, handle: disk, uid: `uid-${name}`, phase, phaseSince: releasedAt ?? madeAt });
+      // a provisioner names a volume after the uid of its claim
+      const uid = name.replace('pvc-', '');
+      const pv = pvObject({
+        name,
+        claim,
+        driver: this.driver,
+        handle: disk,
+        uid,
+        phase,
+        phaseSince: releasedAt ?? madeAt,
+      });
       return { ...pv, metadata: { ...pv.metadata, creationTimestamp: madeAt } };
     });
   }

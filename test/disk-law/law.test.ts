@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import * as fc from '../property.ts';
-import { anyStory, type Outcome, type Story, tell } from './trial.ts';
+import { anyStory, anyStoryWithoutCloud, type Outcome, type Story, tell } from './trial.ts';
 
 /**
  * The law of disks: whatever a team did to the disk of a claim, the claim gets the last data to which a trace leads. If drctl asks, the right
@@ -67,15 +67,33 @@ it.each([DUMP, event('claim is dumped')])(
   },
 );
 
-it(
-  'holds in random stories',
-  async () => {
+it.each([
+  story('disk', DUMP, event('claim is made again'), event('claim is dumped')),
+  {
+    ...story(
+      'disk',
+      event('claim is made again', { remains: 'object and disk', hours: 0.1 }),
+      event('claim is dumped', { hours: 0.1 }),
+    ),
+    isLost: false,
+  },
+])('without a cloud, asks where the dump of a claim names another volume than the one that is left', async (told) => {
+  const outcome = await tell({ ...told, noCloud: true });
+  expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
+});
+
+it.each([
+  ['with EBS', anyStory, 0.6],
+  ['without a cloud', anyStoryWithoutCloud, 0.3],
+])(
+  'holds in random stories %s',
+  async (_, stories, share) => {
     const outcomes: Outcome[] = [];
-    for (const one of fc.sample(anyStory, count)) outcomes.push(await tell(one));
+    for (const one of fc.sample(stories, count)) outcomes.push(await tell(one));
     const ended = (...ends: Outcome['end'][]) => outcomes.filter(({ end }) => ends.includes(end));
     expect(ended('untrue', 'wrong disk', 'no way on')).toEqual([]);
     // steps that always stop would pass the line above
-    expect(ended('data is back').length).toBeGreaterThan(count * 0.6);
+    expect(ended('data is back').length).toBeGreaterThan(count * share);
   },
   60_000 + count * 100,
 );

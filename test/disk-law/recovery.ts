@@ -2,7 +2,6 @@ import { ebsRestore } from '../../src/actions/ebs/restore.ts';
 import { pvRebind } from '../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../src/actions/pv/rebuild.ts';
 import { textAt } from '../../src/inventory/fields.ts';
-import { pvFactsOf } from '../../src/inventory/persistent-volume.ts';
 import { guardLabel, type Override, type Planned } from '../../src/model/action.ts';
 import type { Change } from '../../src/model/change.ts';
 import type { Finding } from '../../src/model/proof.ts';
@@ -19,7 +18,7 @@ import type { Account, Tags } from './account.ts';
 export const CLAIM = 'shop/data';
 
 const STEPS = [ebsRestore, pvRebuild, pvRebind];
-const CLASS = { ...make('storage.k8s.io/v1 StorageClass gp3'), provisioner: 'ebs.csi.aws.com' };
+const CLASS = make('storage.k8s.io/v1 StorageClass gp3');
 const MANIFEST = make(`v1 PersistentVolumeClaim ${CLAIM}`, {
   spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources: { requests: { storage: '10Gi' } } },
 });
@@ -50,7 +49,7 @@ export class Recovery {
   /** The disk that the claim is on. */
   get disk(): string | undefined {
     const pv = this.#written.get(textAt(this.#claim, 'spec', 'volumeName') ?? '');
-    return pv && pvFactsOf(pv).handle;
+    return textAt(pv, 'spec', 'csi', 'volumeHandle');
   }
 
   /** A person says yes to every Change. The answer is what each step has planned, up to the first that is blocked. */
@@ -106,8 +105,16 @@ export class Recovery {
     const name = textAt(after, 'spec', 'volumeName') ?? '';
     const pv = this.#volumes().find(({ metadata }) => metadata.name === name);
     if (!pv) throw new Error(`the claim names ${name}, which is not there`);
-    const { handle = '' } = pvFactsOf(pv);
-    const bound = pvObject({ name, handle, claim: CLAIM, uid: 'new-uid', phase: 'Bound', phaseSince: now });
+    const handle = textAt(pv, 'spec', 'csi', 'volumeHandle') ?? '';
+    const bound = pvObject({
+      name,
+      driver: this.#account.driver,
+      handle,
+      claim: CLAIM,
+      uid: 'new-uid',
+      phase: 'Bound',
+      phaseSince: now,
+    });
     this.#written.set(name, { ...bound, metadata: pv.metadata });
     this.#claim = claimObject({ name: MANIFEST.metadata.name, volumeName: name, createdAt: now });
   }
@@ -118,15 +125,22 @@ export class Recovery {
   }
 
   #still(): Still {
-    const { disks, snapshots, dump, dumpedOn, now } = this.#account;
+    const { disks, snapshots, dump, dumpedOn, now, noCloud, driver } = this.#account;
     const claim = { ...MANIFEST, spec: { ...(MANIFEST['spec'] as object), volumeName: dumpedOn } };
     const text = [claim, ...dump].map((one) => JSON.stringify(one)).join('\n---\n');
     return {
-      objects: [nodeObject(), namespaceObject(), CLASS, ...this.#volumes(), ...(this.#claim ? [this.#claim] : [])],
+      objects: [
+        nodeObject(),
+        namespaceObject(),
+        { ...CLASS, provisioner: driver },
+        ...this.#volumes(),
+        ...(this.#claim ? [this.#claim] : []),
+      ],
       volumes: [...disks.values()],
       snapshots: [...snapshots.values()],
       files: [{ path: '/runbooks/m/all.yaml', text }],
       now,
+      noCloud,
     };
   }
 }

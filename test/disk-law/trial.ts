@@ -9,6 +9,7 @@ import { Truth } from './truth.ts';
 /** Plain data, so that a counterexample can be pasted. */
 export interface Story {
   readonly namesClusters: boolean;
+  readonly noCloud?: boolean;
   /** `hours` pass after each. */
   readonly events: readonly (Details & { readonly what: keyof typeof EVENTS; readonly hours: number })[];
   /** What the disaster leaves of the claim's volume. */
@@ -41,6 +42,33 @@ export const anyStory: fc.Arbitrary<Story> = fc.record({
   after: fc.array(fc.constantFrom(...(Object.keys(AFTERMATH) as (keyof typeof AFTERMATH)[])), { maxLength: 2 }),
 });
 
+/** Without a cloud, only a pod can tell that a disk is gone. So here every disk stays. */
+const kept = fc.constantFrom<Remains>('object and disk', 'disk');
+
+export const anyStoryWithoutCloud: fc.Arbitrary<Story> = fc.record({
+  namesClusters: fc.constantFrom(false),
+  noCloud: fc.constantFrom(true),
+  events: fc.array(
+    fc.record({
+      what: fc.constantFrom<keyof typeof EVENTS>(
+        'claim is made again',
+        'disk goes to another namespace, and the claim gets a new one',
+        'claim is dumped',
+        'volumes are dumped',
+      ),
+      remains: kept,
+      tagged: fc.constantFrom<Details['tagged']>('nothing'),
+      hours: fc.constantFrom(0.1, 24, 720),
+    }),
+    { minLength: 1, maxLength: 5 },
+  ),
+  remains: kept,
+  isLost: fc.boolean(),
+  after: fc.array(fc.constantFrom<keyof typeof AFTERMATH>('volumes are dumped', 'claim is made and deleted again'), {
+    maxLength: 2,
+  }),
+});
+
 /** Nobody answers more questions than this about one claim. */
 const QUESTIONS = 4;
 
@@ -48,7 +76,7 @@ export async function tell(story: Story): Promise<Outcome> {
   const { account, impactAt, last } = live(story);
   const truth = new Truth(account, last);
   const recovery = new Recovery(account, impactAt, story.isLost);
-  const log = [`the claim was on ${last}`];
+  const log = [`the claim was on ${last.disk}`];
   const ended = (end: Outcome['end']): Outcome => ({ story, log, end });
   for (let round = 0; round < QUESTIONS; round += 1) {
     const steps = await recovery.run();
@@ -73,9 +101,9 @@ export async function tell(story: Story): Promise<Outcome> {
   return ended('no way on');
 }
 
-/** Up to the moment at which the recovery begins. `last` is the disk that the claim had until the disaster. */
-function live({ namesClusters, events, remains: left, isLost, after }: Story) {
-  const account = new Account(namesClusters);
+/** Up to the moment at which the recovery begins. `last` is the volume that the claim had until the disaster. */
+function live({ namesClusters, noCloud = false, events, remains: left, isLost, after }: Story) {
+  const account = new Account(namesClusters, noCloud);
   const volume = () => account.volumeOf(CLAIM) ?? fail();
   account.provision(CLAIM);
   account.pass(720);
@@ -83,7 +111,7 @@ function live({ namesClusters, events, remains: left, isLost, after }: Story) {
     EVENTS[what](account, volume(), details);
     account.pass(hours);
   }
-  const [impactAt, { disk: last }] = [account.now, volume()];
+  const [impactAt, last] = [account.now, volume()];
   giveUp(account, volume(), left);
   if (isLost) account.volumes.clear();
   account.pass(1);

@@ -1,6 +1,6 @@
 import { textAt } from '../../src/inventory/fields.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
-import type { Account, Tags } from './account.ts';
+import type { Account, Tags, Volume } from './account.ts';
 
 const MADE_AS = 'kubernetes.io/created-for/pv/name';
 const NAME = 'kubernetes.io/created-for/pvc/name';
@@ -16,15 +16,15 @@ export class Truth {
   readonly #last: string;
   readonly #best: string | undefined;
 
-  /** `last` is the disk that the claim had until the disaster. */
-  constructor(account: Account, last: string) {
+  /** `disk` is the one that the claim had until the disaster. */
+  constructor(account: Account, { disk: last, name }: Volume) {
     this.#account = account;
     this.#last = account.dataOn(last);
     const traced = tracedIn(account);
     const own = [...traced].filter((id) => this.#isOwn(id));
     const left = own.filter((id) => account.disks.has(id) || account.snapshots.has(id));
     this.#best = left.map((id) => account.dataOn(id)).toSorted().at(-1); // prettier-ignore
-    this.canBeTold = traced.has(last);
+    this.canBeTold = traced.has(last) || (account.noCloud && account.dumpedOn === name);
   }
 
   get isLeft(): boolean {
@@ -33,7 +33,8 @@ export class Truth {
 
   /** Of a disk, a snapshot or a PersistentVolume. */
   isRight(name: string): boolean {
-    const id = this.#account.volumes.get(name)?.disk ?? name;
+    const dumped = this.#account.dump.find(({ metadata }) => metadata.name === name);
+    const id = this.#account.volumes.get(name)?.disk ?? textAt(dumped, 'spec', 'csi', 'volumeHandle') ?? name;
     return this.#isOwn(id) && this.#account.dataOn(id).startsWith(this.#best ?? '');
   }
 

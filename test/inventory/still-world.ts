@@ -140,8 +140,7 @@ function isAsked(
 }
 
 function noCloud(): ReadWorld['cloud'] {
-  const refuse = (): never => {
-    throw new DrctlError('NotConfigured', 'user', 'the target names no AWS endpoint');
-  };
+  const refuse = (): Promise<never> =>
+    Promise.reject(new DrctlError('NotConfigured', 'user', 'the target names no AWS endpoint'));
   return { volumes: refuse, snapshots: refuse, instances: refuse, permitted: refuse };
 }

@@ -141,14 +141,17 @@ function mayNotBeLast({ pv, cloud }: Candidate, dumps: readonly Bare[], impactAt
 /** Blocked where the only dump for a claim is of a volume that was not in use at the disaster: an earlier deletion has left it. */
 export function staleDump({ claim }: Match, { dump }: Bare, { impactAt }: Situation, now: number): Planned | undefined {
   const pv = dump && pvFactsOf(dump);
-  if (pv?.phase !== 'Released' || claim.chosen !== undefined) return undefined;
-  const isOther = claim.wasOn !== undefined && claim.wasOn !== pv.name;
-  if (!isOther && isReleasedSince(pv, { now, ...(impactAt !== undefined && { since: impactAt }) })) return undefined;
+  if (!pv || claim.chosen !== undefined) return undefined;
+  const isReleased = pv.phase === 'Released';
+  // a claim may be dumped later than the volumes; against a Bound one, only a dump of before the disaster counts
+  const said = (isReleased || claim.wasOn === claim.dumpedOn ? claim.wasOn : undefined) || pv.name;
+  const isRecent = !isReleased || isReleasedSince(pv, { now, ...(impactAt !== undefined && { since: impactAt }) });
+  if (said === pv.name && isRecent) return undefined;
   const name = `${claim.namespace}/${claim.name}`;
-  const why = isOther ? `, and give the claim ${claim.wasOn}` : ` since ${pv.phaseSince ?? ''}`;
+  const why = said === pv.name ? ` since ${pv.phaseSince ?? ''}` : `, and give the claim ${said}`;
   return {
     effect: 'blocked',
-    because: `${pv.name} may have old data of ${name}: the manifests show it as Released${why}`,
+    because: `${pv.name} may have old data of ${name}: the manifests ${isReleased ? 'show it as Released' : 'have it'}${why}`,
     next: [
       'add a dump of the volume that the claim had last to the manifests, and resume with --accept-definition --because "…"',
       `if ${pv.name} is right: --choose ${name}=${pv.name}`,
