@@ -139,7 +139,7 @@ function consequenceOf(
   return {
     effect,
     object: refOf(thing),
-    through: thing.endpoint === 'argocd' && isData(thing) ? `${ON_HUB}: ${why}` : why,
+    through: thing.endpoint === 'argocd' && isData(thing) && view.find(thing) ? `${ON_HUB}: ${why}` : why,
     data: doubt !== undefined || (guess && becomes === 'lost') ? 'unknown' : becomes,
     ...(may && { may }),
   };

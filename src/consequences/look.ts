@@ -81,8 +81,12 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
   }
   const onHub = (kind: string) =>
     objectsOf({ versions: [ARGO], kind }, world.kube('argocd'), { needed: false, unread });
-  if (apart && changes.length > 0 && !touchesArgo && !isOfVolumes)
-    things.push(...(await deployersOnHub(things, changes, onHub)));
+  if (apart && changes.length > 0 && !touchesArgo && !isOfVolumes) {
+    const deployers = await deployersOnHub(things, changes, onHub);
+    const objects = deployers.map(({ object }) => object);
+    const settings = await settingsIn(changes, objects, world.kube('argocd'));
+    things.push(...deployers, ...settings.map((object): Thing => ({ endpoint: 'argocd', object })));
+  }
   // a hub that the target does not name deploys here all the same
   const mayBeSpoke = !apart && changes.length > 0 && !unread.has('Application') && showsArgocd(things);
   if (mayBeSpoke && !(await world.kube('cluster').resource(ARGO, 'Application'))) unread.add('Application');

@@ -3,7 +3,7 @@ import { CONSEQUENCE_RULES, foresightOf } from '../../src/consequences/index.ts'
 import type { Change } from '../../src/model/change.ts';
 import type { KubeObject, ReadWorld } from '../../src/ports/read-world.ts';
 import { type Still, stillWorld } from '../inventory/still-world.ts';
-import { application, listed } from './application.ts';
+import { application, listed, prune } from './application.ts';
 import { applying, claimed, deleting, make, patching, scaling } from './objects.ts';
 
 const labels = { 'app.kubernetes.io/instance': 'shop' };
@@ -93,4 +93,37 @@ test.each([
   ['has a marked owner', [owning, ...claimed('uploads', 'Delete', { owners: [owning] })], ['uploads']],
 ])('on a cluster without Argo CD, a claim that %s', async (_, here, claims) => {
   expect(await inDanger(SETTINGS, { objects: here, unserved: ['Application'] })).toEqual(claims);
+});
+
+const onHub = (change: Change): Change => ({ ...change, object: { ...change.object, endpoint: 'argocd' } });
+
+test.each([
+  ['Synced', { status: 'Synced' }, ['uploads of another cluster']],
+  ['to be pruned', { requiresPruning: true }, ['uploads of another cluster']],
+  ['out of sync', { status: 'OutOfSync' }, []],
+])('a kept claim without a mark, whose name an Application of the hub lists as %s', async (_, state, names) => {
+  const own = [listed('PersistentVolumeClaim', 'uploads', state)];
+  const other = application({ finalizers, resources: own, spec: { destination: { name: 'west' } } });
+  expect(
+    await inDanger(onHub(deleting(other)), { objects: claimed('uploads', 'Retain') }, { objects: [other] }),
+  ).toEqual(names);
+});
+
+test('what a root waits for on the hub may let it prune a child, with the data of a spoke', async () => {
+  const extra = listed('Application', 'shop', { group: 'argoproj.io', namespace: 'argocd', requiresPruning: true });
+  const root = make(`${ARGO} Application argocd/root`, { spec: { syncPolicy: prune }, status: { resources: [extra] } });
+  const hub = { objects: [root, child, generator] };
+  const made = applying(make('apiextensions.k8s.io/v1 CustomResourceDefinition widgets.example.com'), true);
+  expect(await inDanger(onHub(made), { objects: deployed }, hub)).toEqual(['uploads']);
+  expect(await inDanger(made, hub)).toEqual(['uploads']);
+  expect(await inDanger(made, { objects: [child, generator] })).toEqual([]);
+});
+
+test.each([
+  ['label', ['plain']],
+  ['annotation', []],
+])('the settings of the hub say that it tracks by %s, whatever the spoke shows', async (method, names) => {
+  const settings = { ...make('v1 ConfigMap argocd/argocd-cm'), data: { 'application.resourceTrackingMethod': method } };
+  const change = patching(plain[0] as KubeObject, { metadata: { labels } });
+  expect(await inDanger(change, { objects: [...plain, ...deployed] }, { objects: [child, settings] })).toEqual(names);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { LAST_APPLIED } from '../../src/inventory/deployed.ts';
 import { application, listed, prune } from './application.ts';
-import { after, applying, claimed, make, patching } from './objects.ts';
+import { after, applying, claimed, make, patching, scaling } from './objects.ts';
 
 const claim = claimed('data-db-0', 'Delete');
 
@@ -52,4 +53,12 @@ test('a Backup that Argo CD prunes is in doubt, and not lost: its files stay', (
     patching(shop, { spec: { syncPolicy: prune } }),
   );
   expect(found).toEqual([expect.stringContaining('unknown')]);
+});
+
+test.each([true, false])('a scale-down, where only the manifest says whenScaled: Delete (selfHeal: %s)', (selfHeal) => {
+  const { metadata, ...rest } = setWith('whenDeleted');
+  const annotations = { ...metadata.annotations, [LAST_APPLIED]: JSON.stringify(setWith('whenScaled')) };
+  const set = { ...rest, metadata: { ...metadata, annotations } };
+  const shop = application({ spec: { syncPolicy: { automated: { selfHeal } } } });
+  expect(after([shop, set, ...claim], scaling(set, 1, 0)).some((one) => one.includes('data-db-0'))).toBe(selfHeal);
 });

@@ -166,7 +166,7 @@ const IMMUTABLE = /updates to statefulset spec for fields other than|\.spec\.vol
 function conflictNext({ object, live }: Wanted, dryRun: Refused): string | undefined {
   const { name, namespace = '' } = object.metadata;
   if (object.kind === 'StatefulSet' && IMMUTABLE.test(dryRun.refused))
-    return `correct the file; or, if it is right and Argo CD does not sync it, let the set be made anew while its pods run on: ${commandLine(['kubectl', '-n', namespace, 'delete', 'statefulset', name, '--cascade=orphan'])}`;
+    return `correct the file; or, if it is right, first run protect-data, since Argo CD may DELETE claims that have no set. Then let the set be made anew while its pods run on: ${commandLine(['kubectl', '-n', namespace, 'delete', 'statefulset', name, '--cascade=orphan'])}`;
   if (dryRun.status !== 409) return undefined;
   const replicas = numberAt(object, 'spec', 'replicas') ?? 1;
   if (!dryRun.refused.includes('.spec.replicas')) return 'if the cluster is right: correct the file';

@@ -140,7 +140,9 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
   const isSynced = textAt(one, 'status') === 'Synced';
   const endpoints = application.endpoint === 'argocd' ? (['cluster', 'argocd'] as const) : (['cluster'] as const);
   const thing = endpoints.map((endpoint) => view.find({ endpoint, object: named })).find((live) => live !== undefined);
-  if (thing && !isNamesake(thing, application, view)) return { thing, kind, prunable, isSynced, seen: true };
+  // Argo CD may leave a definition without its mark
+  const isMarked = (isSynced || prunable) && kind !== 'CustomResourceDefinition';
+  if (thing && !isNamesake(thing, application, view, isMarked)) return { thing, kind, prunable, isSynced, seen: true };
   // under its plain name it would take the place of this cluster's object in the view
   const object = thing
     ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }
@@ -159,14 +161,18 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
     : undefined;
 }
 
-/** Clusters behind one Argo CD have objects of the same names: the one that is seen here may not be the one that this Application means. */
-function isNamesake(thing: Thing, application: Thing, view: ClusterView): boolean {
+/**
+ * Clusters behind one Argo CD have objects of the same names: the one that is seen here may not be the one that this Application means.
+ * `isMarked`: the one that it means has its mark, since Argo CD calls that Synced or would prune it.
+ */
+function isNamesake(thing: Thing, application: Thing, view: ClusterView, isMarked: boolean): boolean {
   if (!isRemote(application)) return false;
   // a test of a backup brings the marks of another cluster here
   const isCopy =
     thing.endpoint === application.endpoint && thing.object.metadata.labels?.['velero.io/restore-name'] !== undefined;
   if (marks(application, thing, view)) return isCopy;
   return (
+    isMarked ||
     thing.endpoint === application.endpoint ||
     view.ofKind('argoproj.io', 'Application').some((other) => marks(other, thing, view))
   );

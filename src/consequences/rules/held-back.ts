@@ -5,11 +5,11 @@ import { dataOf, halfBoundTo } from '../data.ts';
 import { isKind, isSuspended, nameOf, type Thing } from '../thing.ts';
 import { claimsOfUnreadApplications } from '../unread-kinds.ts';
 import { cascades } from './argocd-deletions.ts';
-import { isKept, managedBy } from './argocd-resources.ts';
+import { isKept, isRemote, managedBy } from './argocd-resources.ts';
 import { dependentsOf, fluxDeployersIn, isFailing, namespacesOfFlux } from './flux-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
-import { dataInReach } from './reach.ts';
+import { dataElsewhere, dataInReach } from './reach.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
 import { sharedDisksIn } from './shared-disks.ts';
 
@@ -24,6 +24,10 @@ export interface HeldBack {
   readonly why: string;
   /** Of a volume: the claim through which a pod has its disk. */
   readonly claim?: string;
+  /** Where its Application lives. An app of apps waits for what is on the hub. */
+  readonly deployerAt?: Thing['endpoint'];
+  /** It is on a cluster that drctl cannot see, so its disk may go. */
+  readonly isUnseen?: true;
   /** It waits for something to go, so the end of a pod may be enough. */
   readonly byEnds?: boolean;
   /** It waits until workloads are healthy, so any change of one may be enough: fewer members, for example. */
@@ -53,10 +57,10 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
   ];
   FOUND.set(view, known);
   const others = known.flatMap((one) => {
-    const thing = view.find(one.thing);
+    const thing = one.isUnseen ? one.thing : view.find(one.thing);
     return thing ? [{ ...one, thing }] : [];
   });
-  return [...claims, ...others].filter(({ thing }) => dataOf(thing, view) === 'lost');
+  return [...claims, ...others].filter(({ thing, isUnseen }) => isUnseen ?? dataOf(thing, view) === 'lost');
 }
 
 /** By view, as the cluster was found: asked for each of ten thousand Changes. */
@@ -122,14 +126,15 @@ function toBePruned(view: ClusterView): HeldBack[] {
     const why = 'It has left the source, and that sync prunes it. protect-data stops Argo CD';
     // the next wave waits until the last one is gone
     const byEnds = going.some(isTerminating);
-    return going.map((thing) => ({
-      thing,
+    const held = {
       namespaces,
       stuck: `a sync of ${nameOf(application)}`,
       why,
       byEnds,
       byHealth: true,
-    }));
+      deployerAt: application.endpoint,
+    };
+    return [...going.map((thing) => ({ ...held, thing })), ...unseenBelow(going, held, view)];
   });
 }
 
@@ -178,9 +183,25 @@ function toBeDeleted(view: ClusterView): HeldBack[] {
       const going = goesWith(application, view);
       const namespaces = namespacesOf([application, ...going]);
       const why = 'It goes with that Application. protect-data ends the deletion';
-      return going
-        .filter((thing) => !isTerminating(thing))
-        .map((thing) => ({ thing, namespaces, stuck: `the deletion of ${nameOf(application)}`, why, byEnds: true }));
+      const held = {
+        namespaces,
+        stuck: `the deletion of ${nameOf(application)}`,
+        why,
+        byEnds: true,
+        deployerAt: application.endpoint,
+      };
+      const waiting = going.filter((thing) => !isTerminating(thing));
+      return [...waiting.map((thing) => ({ ...held, thing })), ...unseenBelow(waiting, held, view)];
+    });
+}
+
+/** What the Applications among `going` take along on other clusters. */
+function unseenBelow(going: readonly Thing[], held: Omit<HeldBack, 'thing'>, view: ClusterView): HeldBack[] {
+  return going
+    .filter((one) => isKind(one, 'argoproj.io', 'Application') && isRemote(one) && cascades(one))
+    .flatMap((one) => {
+      const why = `It goes with ${nameOf(one)}, on another cluster: you need a target for that one`;
+      return dataElsewhere(one, view).map((thing): HeldBack => ({ ...held, thing, why, isUnseen: true }));
     });
 }
 

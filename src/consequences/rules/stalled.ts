@@ -72,7 +72,7 @@ export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
 
 function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {
   return held
-    .filter((one) => one.thing.endpoint === is.endpoint && isNear(is, one))
+    .filter((one) => [one.thing.endpoint, one.deployerAt].includes(is.endpoint) && isNear(is, one))
     .map(({ thing, stuck, why }) => {
       const through = `${nameOf(is)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
       return { thing, through, data: 'unknown', may: true };

@@ -1,3 +1,4 @@
+import { isAboutToSync } from '../../inventory/acting.ts';
 import { kubeWriteOf } from '../../changes/index.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
@@ -7,6 +8,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
+import { marks } from './argocd-resources.ts';
 
 /**
  * `persistentVolumeClaimRetentionPolicy`: with `whenScaled: Delete` the claims of members that are scaled away go, with
@@ -33,7 +35,7 @@ function scaledAway({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!is) return [];
   if (!was) return deletesWhenScaled(is) ? [...adopted(is, view), ...takenUp(undefined, is, view)] : [];
   if (endOf(is) >= endOf(was) && startOf(is) <= startOf(was)) return takenUp(was, is, view);
-  if (!deletesWhenScaled(is)) return [];
+  if (!deletesWhenScaled(is)) return writtenBack(was, is, view);
   const through = `StatefulSet ${textAt(is.object, 'metadata', 'name') ?? ''} deletes the claims of members that are scaled away (whenScaled: Delete)`;
   return claimsOutside(is, membersOf(is), view).map((thing) => ({ thing, through }));
 }
@@ -46,6 +48,17 @@ function takenUp(was: Thing | undefined, is: Thing, view: ClusterView): Reaction
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
   return claimsOutside(was ?? is, membersOf(was), view)
     .filter((claim) => hasMemberWith(claim, is) && dataOf(claim, view) === 'lost')
+    .map((thing) => ({ thing, through, data: 'unknown', may: true }));
+}
+
+/** Somebody has set Retain on the cluster only. Argo CD may write Delete back while the pods still end. */
+function writtenBack(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  const applications = isDeleteInManifest(is) ? view.ofKind('argoproj.io', 'Application') : [];
+  const by = applications.find((one) => isAboutToSync(one.object) && marks(one, is, view));
+  if (!by) return [];
+  const through = `the manifest of ${nameOf(is)} says whenScaled: Delete, and ${nameOf(by)} may write that back while its pods end: protect-data first`;
+  return claimsOutside(is, membersOf(is), view)
+    .filter((claim) => hasMemberWith(claim, was) && dataOf(claim, view) === 'lost')
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
