@@ -62,3 +62,14 @@ test.each([true, false])('a scale-down, where only the manifest says whenScaled:
   const shop = application({ spec: { syncPolicy: { automated: { selfHeal } } } });
   expect(after([shop, set, ...claim], scaling(set, 1, 0)).some((one) => one.includes('data-db-0'))).toBe(selfHeal);
 });
+
+test.each([
+  ['kubectl-patch', true],
+  ['argocd-controller', false],
+])('a scale-down, where %s has written whenScaled: Retain', (manager, isAsked) => {
+  const { metadata, ...rest } = setWith('whenDeleted');
+  const fieldsV1 = { 'f:spec': { 'f:persistentVolumeClaimRetentionPolicy': { 'f:whenScaled': {} } } };
+  const set = { ...rest, metadata: { ...metadata, managedFields: [{ manager, fieldsV1 }] } };
+  const shop = application({ spec: { syncPolicy: { automated: { selfHeal: true } } } });
+  expect(after([shop, set, ...claim], scaling(set, 1, 0)).some((one) => one.includes('data-db-0'))).toBe(isAsked);
+});

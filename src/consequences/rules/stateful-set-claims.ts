@@ -1,7 +1,7 @@
 import { isAboutToSync } from '../../inventory/acting.ts';
 import { kubeWriteOf } from '../../changes/index.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
-import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -53,13 +53,19 @@ function takenUp(was: Thing | undefined, is: Thing, view: ClusterView): Reaction
 
 /** Somebody has set Retain on the cluster only. Argo CD may write Delete back while the pods still end. */
 function writtenBack(was: Thing, is: Thing, view: ClusterView): Reaction[] {
-  const applications = isDeleteInManifest(is) ? view.ofKind('argoproj.io', 'Application') : [];
+  const applications = isDeleteInManifest(is) || isSetByOthers(was) ? view.ofKind('argoproj.io', 'Application') : [];
   const by = applications.find((one) => isAboutToSync(one.object) && marks(one, is, view));
   if (!by) return [];
-  const through = `the manifest of ${nameOf(is)} says whenScaled: Delete, and ${nameOf(by)} may write that back while its pods end: protect-data first`;
+  const through = `the manifest of ${nameOf(is)} may say whenScaled: Delete, and ${nameOf(by)} may write that back while its pods end: protect-data first`;
   return claimsOutside(is, membersOf(is), view)
     .filter((claim) => hasMemberWith(claim, was) && dataOf(claim, view) === 'lost')
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
+}
+
+/** Server-side apply keeps no manifest on the object. Then only the manager of the field tells that Argo CD has not written it. */
+function isSetByOthers({ object: { metadata } }: Thing): boolean {
+  const others = listAt(metadata, 'managedFields').filter((one) => textAt(one, 'manager') !== 'argocd-controller');
+  return metadata.annotations?.[LAST_APPLIED] === undefined && JSON.stringify(others).includes('"f:whenScaled"');
 }
 
 /** As kubectl and Argo CD keep it on the object. */
