@@ -7,6 +7,7 @@ import { namesPrimary, operatorOf } from '../../inventory/operators/index.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { readManifests } from '../../inventory/manifests.ts';
 import { withSaved } from '../../inventory/saved-volumes.ts';
+import { agreedIn } from '../../inventory/several-dumps.ts';
 import { claimNamesIn } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
@@ -60,10 +61,7 @@ export async function wantedClaims(
   alsoIn: (objects: readonly KubeObject[]) => readonly string[] = () => [],
 ): Promise<WantedClaims> {
   const files = given.manifests === undefined ? [] : await readManifests(world, given.manifests, situation.baseDir);
-  const objects = withSaved(
-    files.map(({ object }) => object),
-    situation,
-  );
+  const objects = withSaved(agreedIn(files, given.namespace, situation.impactAt), situation);
   const databases = objects.filter(
     (one) => operatorOf(one) && (one.metadata.namespace ?? given.namespace) === given.namespace,
   );
