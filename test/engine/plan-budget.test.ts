@@ -12,15 +12,17 @@ const pruning = (more: object) =>
     consequences: [{ effect: 'deletes', object: job('b'), data: 'none', through: '', ...more }],
   });
 
-it.each<[string, Change, string]>([
-  ['deletes another', deleting('b'), 'blocked'],
-  ['lets a controller delete another', pruning({}), 'blocked'],
-  ['may let a controller delete another', pruning({ may: true }), 'changes'],
-  ['deletes the same one', deleting('a'), 'changes'],
-])('with a budget of one, the plan of a second step that %s', (_, second, effect) => {
-  const steps = [deleting('a'), second].map(
-    (one) => ({ effect: 'changes', items: [{ changes: [one] }] }) as unknown as PlannedStep,
-  );
-  const [phase] = blockedOverBudget([{ id: 'p', title: '', needs: [], steps }], { Job: 1 });
-  expect(phase?.steps.map((one) => one.effect)).toEqual(['changes', effect]);
+function judged(changes: readonly Change[], allowed: number): PlannedStep | undefined {
+  const steps = changes.map((one) => ({ effect: 'changes', items: [{ changes: [one] }] }) as unknown as PlannedStep);
+  return blockedOverBudget([{ id: 'p', title: '', needs: [], steps }], { Job: allowed })[0]?.steps.at(-1);
+}
+
+it.each([
+  ['deletes', deleting('b'), true],
+  ['lets a controller delete', pruning({}), true],
+  ['may let a controller delete', pruning({ may: true }), false],
+])('the plan of a step that %s: without a budget, and where an earlier step has used it up', (_, one, isOver) => {
+  expect(judged([one], 0)?.effect).toBe(isOver ? 'blocked' : 'changes');
+  expect(judged([deleting('a'), one], 1)?.mind?.includes('number 2') ?? false).toBe(isOver);
+  expect(judged([deleting('a'), one], 2)?.mind).toBeUndefined();
 });

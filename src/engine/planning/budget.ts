@@ -1,5 +1,5 @@
 import type { Change } from '../../model/change.ts';
-import { DrctlError, isDrctlError } from '../../model/errors.ts';
+import { DrctlError } from '../../model/errors.ts';
 import { labelOf, objectKeyOf, type ObjectRef } from '../../model/object-ref.ts';
 import { changesOf, type PlannedPhase, type PlannedStep } from '../../model/plan.ts';
 import { certainDeletions } from './foreseen.ts';
@@ -13,15 +13,21 @@ export function withinBudget(
   spent: readonly Change[],
   budget: Readonly<Record<string, number>>,
 ): void {
+  const refusal = refusalOf([...spent, ...planned], budget);
+  if (refusal) throw refusal;
+}
+
+function refusalOf(changes: readonly Change[], budget: Readonly<Record<string, number>>): DrctlError | undefined {
   const used = new Map<string, Set<string>>();
-  for (const change of [...spent, ...planned])
+  for (const change of changes)
     for (const object of deletedBy(change)) {
       const { kind } = object;
       const objects = used.get(kind) ?? new Set<string>();
       used.set(kind, objects.add(object.uid ?? objectKeyOf(object)));
       const allowed = Object.hasOwn(budget, kind) ? (budget[kind] ?? 0) : 0;
-      if (objects.size > allowed) throw overBudget(object, allowed, objects.size);
+      if (objects.size > allowed) return overBudget(object, allowed, objects.size);
     }
+  return undefined;
 }
 
 /** By the Change itself, and by controllers because of it. */
@@ -45,7 +51,10 @@ function overBudget(object: ObjectRef, allowed: number, wanted: number): DrctlEr
   );
 }
 
-/** Shows each step as blocked that the run would refuse. One that protects does what it may first, so it stays as it is. */
+/**
+ * Shows a step as blocked that alone deletes more than the budget. It gets a warning instead if it protects, since it does what it may first.
+ * So does one that is over the budget only with the steps before it, which a person may skip.
+ */
 export function blockedOverBudget(
   phases: readonly PlannedPhase[],
   budget: Readonly<Record<string, number>>,
@@ -53,17 +62,13 @@ export function blockedOverBudget(
   let spent: Change[] = [];
   const judged = (step: PlannedStep): PlannedStep => {
     const deleting = changesOf(step).filter((change) => deletedBy(change).length > 0);
-    try {
-      withinBudget(deleting, spent, budget);
-      spent = [...spent, ...deleting];
-      return step;
-    } catch (error) {
-      if (!isDrctlError(error, 'OverBudget')) throw error;
-      const { message: because, nextSteps: next } = error;
-      return step.protects
-        ? step
-        : { ...step, effect: 'blocked', because, mind: because, next, items: [], foreseen: changesOf(step) };
-    }
+    spent = [...spent, ...deleting];
+    const refusal = deleting.length === 0 ? undefined : refusalOf(spent, budget);
+    if (!refusal) return step;
+    const { message: because, nextSteps: next } = refusal;
+    if (step.protects || !refusalOf(deleting, budget))
+      return { ...step, mind: [`the run stops here: ${because}`, step.mind ?? []].flat().join('. ') };
+    return { ...step, effect: 'blocked', because, mind: because, next, items: [], foreseen: changesOf(step) };
   };
   return phases.map((phase) => ({ ...phase, steps: phase.steps.map(judged) }));
 }
