@@ -3,7 +3,7 @@ import type { JsonObject } from '../model/json.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
 import { isReleasedSince } from './lately.ts';
-import { pvFactsOf } from './persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
 
 /**
  * A PersistentVolume that is being deleted goes once it has policy Retain and no claim (fact 43). It may be all that names its disk and its
@@ -21,10 +21,16 @@ export function toSave({ metadata, spec, status }: KubeObject): JsonObject {
   };
 }
 
-/** The manifests, and the volumes that runs have saved and that they do not have. */
+/** The manifests, and the volumes that runs have saved and that they do not have. One whose name they have for another disk gets a new name. */
 export function withSaved(manifests: readonly KubeObject[], { saved }: Pick<Situation, 'saved'>): KubeObject[] {
   const all = new Map(((saved?.() ?? []) as unknown as KubeObject[]).map((one) => [one.metadata.name, one]));
-  for (const { kind, metadata } of manifests) if (kind === 'PersistentVolume') all.delete(metadata.name);
+  for (const manifest of manifests) {
+    const { name } = manifest.metadata;
+    const one = manifest.kind === 'PersistentVolume' ? all.get(name) : undefined;
+    if (!one) continue;
+    if (pvFactsOf(one).handle === pvFactsOf(manifest).handle) all.delete(name);
+    else all.set(name, { ...one, metadata: { ...one.metadata, name: `${name}-saved` } });
+  }
   return [...manifests, ...all.values()];
 }
 
@@ -34,4 +40,11 @@ export function lastBound(situation: Pick<Situation, 'saved' | 'impactAt'>, now:
   return withSaved([], situation)
     .filter((one) => isReleasedSince(pvFactsOf(one), when))
     .map((one) => ({ ...one, status: { phase: 'Bound' } }));
+}
+
+/** Tells whether a run has saved a volume on the disk of this one. */
+export function savedAmong(situation: Pick<Situation, 'saved'>): (pv: PvFacts) => boolean {
+  const diskOf = ({ name, handle }: PvFacts): string => handle ?? name;
+  const disks = new Set(withSaved([], situation).map(pvFactsOf).map(diskOf));
+  return (pv) => disks.has(diskOf(pv));
 }

@@ -24,7 +24,7 @@ export function deletedSince(applications: readonly ApplicationFacts[], { justDo
     : `${firstOf(texts, '; ')}. Claims can go with that. See which are there: drctl volumes`;
 }
 
-/** When each began, in ms since 1970. The marks say so that the Change takes off. */
+/** When each freeze began, in ms since 1970. The time is in the marks that the Change removes. */
 function freezesEndedBy({ before }: Change): number[] {
   const all = Object.entries(fieldOf(before, 'metadata', 'annotations') ?? {});
   const texts = all.filter((one): one is [string, string] => typeof one[1] === 'string');

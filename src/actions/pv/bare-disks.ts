@@ -2,6 +2,7 @@ import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/can
 import { isMadeAfter, isReleasedSince, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
+import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
@@ -24,8 +25,9 @@ export interface Bare {
 export function dumpedIn(
   objects: readonly KubeObject[],
   pvs: readonly PvFacts[],
-  { impactAt = '', choices = {} }: Pick<Situation, 'impactAt' | 'choices'>,
+  situation: Pick<Situation, 'impactAt' | 'choices' | 'saved'>,
 ): KubeObject[] {
+  const { impactAt = '', choices = {} } = situation;
   const names = new Set(pvs.map(({ name }) => name));
   const disks = new Set(pvs.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []));
   const keyOf = ({ claim }: PvFacts): string | undefined => claim && `${claim.namespace}/${claim.name}`;
@@ -37,8 +39,15 @@ export function dumpedIn(
       .filter(({ phase, createdAt = '' }) => phase === 'Bound' && Date.parse(createdAt) < Date.parse(impactAt))
       .flatMap((one) => keyOf(one) ?? []),
   );
+  const isSaved = savedAmong(situation);
+  // the Bound one may be of an older dump
+  const mayBeLast = (one: PvFacts): boolean =>
+    !isMadeAfter(one.createdAt, impactAt) && (isSaved(one) || !mayBeGivenUp(one, impactAt));
   const isEarlier = (one: PvFacts): boolean =>
-    one.phase === 'Released' && bound.has(keyOf(one) ?? '') && !isNamed({ pv: one }, choices[keyOf(one) ?? '']);
+    one.phase === 'Released' &&
+    !mayBeLast(one) &&
+    bound.has(keyOf(one) ?? '') &&
+    !isNamed({ pv: one }, choices[keyOf(one) ?? '']);
   return objects.filter(
     (one) =>
       one.kind === 'PersistentVolume' &&

@@ -1,7 +1,7 @@
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { withSaved } from '../../inventory/saved-volumes.ts';
+import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
@@ -17,11 +17,11 @@ export function askWhich(
 ): Planned {
   const of = `${claim.namespace}/${claim.name}`;
   const stateOf = (name: string): string => {
-    const among = (objects: readonly KubeObject[]) => objects.map(pvFactsOf).find((pv) => isNamed({ pv }, name));
+    const dump = dumped.map(pvFactsOf).find((pv) => isNamed({ pv }, name));
     const live = candidates.find(({ pv }) => pv?.name === name)?.pv;
     if (live?.phase === 'Released' && live.phaseSince) return `, which is Released since ${live.phaseSince},`;
-    if (among(withSaved([], situation))) return ', which somebody deleted and drctl saved,';
-    const phase = among(dumped)?.phase;
+    if (dump && savedAmong(situation)(dump)) return ', which somebody deleted and drctl saved,';
+    const phase = dump?.phase;
     return phase === 'Bound' || phase === 'Released' ? `, which was ${phase} in the manifests,` : '';
   };
   return {

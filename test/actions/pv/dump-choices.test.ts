@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
+import { toSave } from '../../../src/inventory/saved-volumes.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2Volume, namespaceObject, nodeObject, pvObject, type PvOptions } from '../../inventory/objects.ts';
-import { blockedBecause, planIn } from '../planning.ts';
+import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
 const [JUST_BEFORE, OLDER, NEWER] = ['2026-11-20T09:55:00Z', '2026-10-01T00:00:00Z', '2026-11-10T00:00:00Z'];
@@ -42,4 +43,28 @@ it('a chosen dump whose disk is gone says so', async () => {
 it('a dump that is chosen for another namespace is not reserved for its old claim', async () => {
   expect((await planWith(dumpOf(OLDER), [])).effect).toBe('changes');
   expect((await planWith(dumpOf(OLDER), [], { 'blog/data': 'pv-b' })).effect).toBe('satisfied');
+});
+
+it.each([
+  ['a run has saved', [], [dumpOf(NEWER, { name: 'pv-c', handle: 'c' })], 'pv-c'],
+  ['a run has saved under the same name', [], [dumpOf(NEWER, { handle: 'c' })], 'pv-b-saved'],
+  [
+    'a later dump shows as released by the incident',
+    [dumpOf(NEWER, { name: 'pv-c', handle: 'c', phase: 'Released', phaseSince: impactAt })],
+    [],
+    'pv-c',
+  ],
+])('an old dump does not win over a volume that %s', async (_, more, saved, name) => {
+  const files = [dumpOf(OLDER), ...more].map((one, at) => ({ path: `/m/${at}.yaml`, text: JSON.stringify(one) }));
+  const plan = (choices: Record<string, string>) =>
+    planIn(
+      pvRebuild,
+      { namespace: 'shop', manifests: '/m' },
+      { objects: [namespaceObject(), nodeObject()], files },
+      { impactAt, choices, saved: () => saved.map(toSave) },
+    );
+  expect(blockedBecause(await plan({}))).toContain(`pv-b, ${name}`);
+  expect(changesIn(await plan({ 'shop/data-kafka-0': name }))).toMatchObject([
+    { after: { spec: { csi: { volumeHandle: 'c' } } } },
+  ]);
 });
