@@ -176,7 +176,7 @@ function whyNotSwapped(live: ClaimFacts, question: Question): string {
     return 'say when the disaster began (--incident-start): only then is it known which of them came too late';
   const on = [...candidates, ...setAside].find(({ pv }) => pv?.name === live.volumeName);
   if (!on) return `no PersistentVolume of that name is bound to it, so nothing proves what would be given up`;
-  if (!on.cloud) return 'no cloud shows when that volume was made';
+  if (!on.cloud) return `no cloud shows the disk of ${live.volumeName ?? ''}`;
   if (on.cloud.snapshotId !== undefined)
     return `${on.cloud.id} was made from snapshot ${on.cloud.snapshotId}: somebody restored it, it is not empty`;
   const made = `${on.cloud.id} was made at ${on.cloud.createTime}`;

@@ -55,7 +55,7 @@ export const prove: Prover = async (recovered, world) => {
         ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
         ...(await workloadsIn(place, said, world)),
       ];
-      return there.length > 0
+      return there.length > 0 || place.isNamedOnly
         ? there
         : [{ state: 'bad', text: `Namespace ${place.namespace} has no claim and no pod` }];
     });

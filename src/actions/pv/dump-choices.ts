@@ -1,6 +1,7 @@
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -16,20 +17,28 @@ export function askWhich(
   situation: Situation,
 ): Planned {
   const of = `${claim.namespace}/${claim.name}`;
-  const stateOf = (name: string): string => {
-    const dump = dumped.map(pvFactsOf).find((pv) => isNamed({ pv }, name));
-    const live = candidates.find(({ pv }) => pv?.name === name)?.pv;
-    if (live?.phase === 'Released' && live.phaseSince) return `, which is Released since ${live.phaseSince},`;
-    if (dump && savedAmong(situation)(dump)) return ', which somebody deleted and drctl saved,';
-    const phase = dump?.phase;
-    return phase === 'Bound' || phase === 'Released' ? `, which was ${phase} in the manifests,` : '';
-  };
+  const [dumps, isSaved] = [dumped.map(pvFactsOf), savedAmong(situation)];
+  const lines = names.map((name) => {
+    const dump = dumps.find((pv) => isNamed({ pv }, name));
+    const { pv, cloud } = candidates.find((one) => isNamed(one, name)) ?? {};
+    const madeAt = cloud?.createTime ?? (pv ?? dump)?.createdAt ?? '';
+    const made = madeAt === '' ? '' : ` (made ${madeAt.slice(0, 16)}Z)`;
+    const state = dump && isSaved(dump) ? ', which somebody deleted and drctl saved,' : stateOf(pv, dump);
+    return { madeAt, line: `if ${name}${made}${state} is right: --choose ${of}=${name}` };
+  });
+  // what was made after the disaster may be empty, so it comes last
+  const rankOf = (madeAt: string): string => (isMadeAfter(madeAt, situation.impactAt) ? '' : `at ${madeAt}`);
   return {
     effect: 'blocked',
     because: `${names.length} volumes could be that of ${of}: ${names.join(', ')}`,
-    next: names.map((name) => `if ${name}${stateOf(name)} is right: --choose ${of}=${name}`),
+    next: lines.toSorted((a, b) => rankOf(b.madeAt).localeCompare(rankOf(a.madeAt))).map(({ line }) => line),
     lasting: true,
   };
+}
+
+function stateOf(live: PvFacts | undefined, dump: PvFacts | undefined): string {
+  if (live?.phase === 'Released' && live.phaseSince) return `, which is Released since ${live.phaseSince},`;
+  return dump?.phase === 'Bound' || dump?.phase === 'Released' ? `, which was ${dump.phase} in the manifests,` : '';
 }
 
 /** Blocked where a person has chosen a dumped volume whose disk EC2 does not have. */

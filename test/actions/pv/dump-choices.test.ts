@@ -63,7 +63,8 @@ it.each([
       { objects: [namespaceObject(), nodeObject()], files },
       { impactAt, choices, saved: () => saved.map(toSave) },
     );
-  expect(blockedBecause(await plan({}))).toContain(`pv-b, ${name}`);
+  const newestFirst = [`if ${name} (made 2026-11-10`, 'if pv-b (made 2026-10-01'];
+  expect(await plan({})).toMatchObject({ next: newestFirst.map((one) => expect.stringContaining(one) as string) });
   expect(changesIn(await plan({ 'shop/data-kafka-0': name }))).toMatchObject([
     { after: { spec: { csi: { volumeHandle: 'c' } } } },
   ]);

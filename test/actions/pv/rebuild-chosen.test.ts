@@ -97,8 +97,8 @@ describe('PersistentVolumes in the manifests, without a cloud', () => {
   it('asks where the one that was Bound was made after the incident start', async () => {
     const volumes = [volume('old', 'a', 'Released'), volume('new', 'a', 'Bound', '2026-11-20T10:10:00Z')];
     expect(await madeOf(volumes)).toEqual([
-      expect.stringContaining('old, which was Released'),
-      expect.stringContaining('new, which was Bound'),
+      expect.stringContaining('old (made 2026-01-01T00:00Z), which was Released'),
+      expect.stringContaining('new (made 2026-11-20T10:10Z), which was Bound'),
     ]);
   });
 
