@@ -29,9 +29,14 @@ export function withSaved(manifests: readonly KubeObject[], { saved }: Pick<Situ
     const one = manifest.kind === 'PersistentVolume' ? all.get(name) : undefined;
     if (!one) continue;
     if (pvFactsOf(one).handle === pvFactsOf(manifest).handle) all.delete(name);
-    else all.set(name, { ...one, metadata: { ...one.metadata, name: `${name}-saved` } });
+    else all.set(name, { ...one, metadata: { ...one.metadata, name: secondNameOf(name) } });
   }
   return [...manifests, ...all.values()];
+}
+
+/** The name of a saved volume whose own name is taken. */
+export function secondNameOf(name: string): string {
+  return `${name}-saved`;
 }
 
 /** The saved volumes that were in use until this disaster, as a dump of before it would show them. `now`: ms since 1970. */

@@ -1,6 +1,7 @@
 import { savedIn } from '../engine/steps/saved.ts';
 import { textAt } from '../inventory/fields.ts';
 import { LATELY } from '../inventory/lately.ts';
+import { secondNameOf } from '../inventory/saved-volumes.ts';
 import type { RunState } from '../journal/fold.ts';
 import { minuteAt, minuteOf } from '../journal/run-id.ts';
 import type { JsonObject } from '../model/json.ts';
@@ -31,14 +32,14 @@ export async function savedEarlier(asked: Asked, store: Pick<RunStore, 'runs' | 
     // the author of an archive may have written any volume into it
     read: (run: string) => store.read(run).then((all) => (all.carriedTo === undefined ? all : { ...all, lines: [] })),
   };
-  const [saved, settled] = [[] as JsonObject[], new Set<string | undefined>()];
+  const [saved, settled] = [[] as JsonObject[], new Set<string>()];
   for await (const state of newestFirst(trusted, LOOKED_AT)) {
     if (state.opened?.target.identity.cluster.kubeSystemUid !== asked.cluster) continue;
     for (const name of volumesMadeIn(state)) settled.add(name);
     for (const volume of savedIn(state)) {
-      const name = textAt(volume, 'metadata', 'name');
+      const name = textAt(volume, 'metadata', 'name') ?? '';
       const status = { lastPhaseTransitionTime: state.openedAt ?? '', ...(volume['status'] as JsonObject) };
-      if (!settled.has(name)) saved.push({ ...volume, status });
+      if (!settled.has(name) && !settled.has(secondNameOf(name))) saved.push({ ...volume, status });
       settled.add(name);
     }
   }

@@ -31,6 +31,7 @@ it('a run gets the volume that was saved last, as Released since then', async ()
 
 it.each([
   ['was made again', [MADE], {}, {}],
+  ['was made under its second name', [{ ...MADE, object: { ...object, name: 'pv-0-saved' } }], {}, {}],
   ['is of another cluster', [], { cluster: 'other' }, {}],
   ['is a month old', [], { now: NOW + 30 * 86_400_000 }, {}],
   ['came in an archive', [], {}, { carriedTo: 4 }],
