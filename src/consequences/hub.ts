@@ -1,5 +1,5 @@
 import { instancesOf, marksOf, marksOn } from '../inventory/argocd-marks.ts';
-import { applicationOf } from '../inventory/deployed.ts';
+import { applicationOf, labelledApplicationOf } from '../inventory/deployed.ts';
 import { listAt, textAt } from '../inventory/fields.ts';
 import type { Change } from '../model/change.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -51,11 +51,12 @@ function withParents(children: readonly Thing[], all: readonly Thing[]): Thing[]
   return [...found];
 }
 
-/** Whether some Argo CD has deployed one of these. Helm writes neither of these marks, but a restore copies them from another cluster. */
+/** Whether some Argo CD has deployed one of these. Helm writes none of these marks, but a restore copies them from another cluster. */
 export function showsArgocd(things: readonly Thing[]): boolean {
   return things.some(({ object }) => {
     const { labels = {} } = object.metadata;
-    const isMarked = applicationOf(object) !== undefined || 'argocd.argoproj.io/instance' in labels;
+    const isMarked =
+      (applicationOf(object) ?? labelledApplicationOf(object)) !== undefined || 'argocd.argoproj.io/instance' in labels;
     return isMarked && !('velero.io/restore-name' in labels);
   });
 }

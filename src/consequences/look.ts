@@ -1,10 +1,9 @@
 import pLimit from 'p-limit';
 import { kubeWriteOf } from '../changes/index.ts';
 import { CONTROLLER_KINDS, DATA_KINDS, type KindRead } from '../inventory/controller-kinds.ts';
-import { fieldOf, textAt } from '../inventory/fields.ts';
+import { fieldOf } from '../inventory/fields.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, type Stray, straysIn } from '../inventory/strays.ts';
-import { MIGRATED } from '../inventory/same-disk.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { Change } from '../model/change.ts';
 import { type DrctlError, isDrctlError } from '../model/errors.ts';
@@ -29,7 +28,8 @@ import { FREE, LOOSE_DISK } from './rules/empty-volumes.ts';
 import { isCustom } from '../inventory/custom-kinds.ts';
 import { groupsOf, mayStart, templateOf } from './rules/started.ts';
 import { mayConcernProgram } from './rules/may-mend.ts';
-import { FOLDERS, type Thing } from './thing.ts';
+import { reducedOf } from './reduced.ts';
+import type { Thing } from './thing.ts';
 
 /** They may go by the labels of a namespace. */
 const GUARDS: readonly KindRead[] = ['ValidatingAdmissionPolicyBinding', 'ValidatingWebhookConfiguration'].map(
@@ -287,52 +287,6 @@ async function readableOf(
 
 function unlessForbidden(error: unknown): undefined {
   if (!isForbidden(error)) throw error;
-}
-
-const KEPT_FIELDS = [
-  'persistentVolumeReclaimPolicy',
-  'volumeName',
-  'claimRef',
-  'storageClassName',
-  'volumeMode',
-  'awsElasticBlockStore',
-  ...MIGRATED,
-];
-
-/** Of ten thousand volumes only what the rules read is kept. */
-function reducedOf(object: KubeObject): KubeObject {
-  if (object.kind !== 'PersistentVolume' && object.kind !== 'PersistentVolumeClaim') return object;
-  const { name, namespace, uid, labels, annotations, ownerReferences, deletionTimestamp, creationTimestamp } =
-    object.metadata;
-  const spec = KEPT_FIELDS.flatMap((field) => {
-    const value = fieldOf(object, 'spec', field);
-    return value === undefined ? [] : [[field, value] as const];
-  });
-  const csi = ['driver', 'volumeHandle'].flatMap((field) => {
-    const value = textAt(object, 'spec', 'csi', field);
-    return value === undefined ? [] : [[field, value] as const];
-  });
-  const folder = FOLDERS.filter((source) => fieldOf(object, 'spec', source) !== undefined);
-  const phase = textAt(object, 'status', 'phase');
-  return {
-    apiVersion: object.apiVersion,
-    kind: object.kind,
-    metadata: {
-      name,
-      ...(namespace !== undefined && { namespace }),
-      ...(uid !== undefined && { uid }),
-      ...(labels && { labels }),
-      ...(annotations && { annotations }),
-      ...(ownerReferences && { ownerReferences }),
-      ...(deletionTimestamp !== undefined && { deletionTimestamp }),
-      ...(creationTimestamp !== undefined && { creationTimestamp }),
-    },
-    spec: {
-      ...Object.fromEntries([...spec, ...folder.map((source) => [source, {}] as const)]),
-      ...(csi.length > 0 && { csi: Object.fromEntries(csi) }),
-    },
-    ...(phase !== undefined && { status: { phase } }),
-  };
 }
 
 interface Owners {

@@ -127,3 +127,23 @@ test.each([
   const change = patching(plain[0] as KubeObject, { metadata: { labels } });
   expect(await inDanger(change, { objects: [...plain, ...deployed] }, { objects: [child, settings] })).toEqual(names);
 });
+
+const writtenBy = (manager: string, one: KubeObject): KubeObject =>
+  ({ ...one, metadata: { ...one.metadata, managedFields: [{ manager }] } }) as KubeObject;
+const owned = claimed('data-db-0', 'Delete', { labels, owners: [set] });
+
+test.each([
+  ['its set is deleted', deleting(set), claimed('data-db-0', 'Delete', { labels })],
+  ['its set is deleted, and its pods stay', deleting(set, 'Orphan'), owned],
+  ['its owner is taken off', patching(owned[0] as KubeObject, { metadata: { ownerReferences: null } }), owned],
+])('an unseen hub that tracks by label may prune a claim when %s', async (_, change, claim) => {
+  const after = (manager: string) =>
+    inDanger(change, { objects: [writtenBy(manager, set), ...claim], unserved: ['Application'] });
+  expect(await after('argocd-controller')).toEqual(['data-db-0']);
+  expect(await after('helm')).toEqual([]);
+});
+
+test('a claim alone shows a hub that tracks by label', async () => {
+  const here = claimed('uploads', 'Delete', { labels }).map((one) => writtenBy('argocd-controller', one));
+  expect(await inDanger(SETTINGS, { objects: here, unserved: ['Application'] })).toEqual(['uploads']);
+});

@@ -1,3 +1,4 @@
+import { instancesOf } from '../../inventory/argocd-marks.ts';
 import { listAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
@@ -11,7 +12,8 @@ import { claimsOutside } from './stateful-set-claims.ts';
  * pkg/cache/references.go). Claims and pods copy the label of their set, so they are deleted once they have no owner.
  */
 export function ownerless(event: ObjectEvent, prunes: (application: Thing) => boolean, view: ClusterView): Reaction[] {
-  return freedBy(event, view).flatMap((thing) =>
+  const freed = freedBy(event, view);
+  const known = freed.flatMap((thing) =>
     view.ofKind('argoproj.io', 'Application').flatMap((one): Reaction[] => {
       // a set that it has deployed without the annotation shows how this Argo CD tracks
       const isByLabel = event.was !== undefined && trackedBy(event.was) === undefined && lists(one, event.was);
@@ -27,6 +29,16 @@ export function ownerless(event: ObjectEvent, prunes: (application: Thing) => bo
       return [{ thing, through, may: true }];
     }),
   );
+  return [...known, ...freed.flatMap((thing) => perhapsPruned(thing, event, view))];
+}
+
+/** The same by an Application that cannot be read. An owner with the annotation shows that its Argo CD does not go by labels. */
+function perhapsPruned(thing: Thing, { was }: ObjectEvent, view: ClusterView): Reaction[] {
+  if (!view.isUnread('Application', 'argocd') || isKept(thing, 'Prune')) return [];
+  const mark = trackedBy(thing) ?? (was && trackedBy(was) ? undefined : instancesOf(thing.object)[0]);
+  if (mark === undefined) return [];
+  const through = `drctl cannot list the Applications that deploy here. If one is called ${mark}, Argo CD may prune this once it has no owner: keep-volumes first`;
+  return [{ thing, through, guess: true }];
 }
 
 function freedBy({ was, is, orphans }: ObjectEvent, view: ClusterView): Thing[] {

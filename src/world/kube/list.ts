@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../../model/json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../model/json.ts';
 import type { KubeListOptions, KubeObject, KubeResource } from '../../ports/read-world.ts';
 import { CannotSee, type Failure } from '../trouble.ts';
 import type { KubeApi } from './api.ts';
@@ -60,7 +60,7 @@ function selectorsOf({ labelSelector, fieldSelector }: KubeListOptions): Record<
 
 /**
  * Items of a list carry neither apiVersion nor kind: they get the list's. Who wrote which field is half of many an object
- * and is left behind. Of a PersistentVolume the names of the writers stay: only they tell that Terraform will write its policy back.
+ * and is left behind.
  */
 function* itemsOf(list: JsonObject, { apiVersion, kind }: KubeResource, what: string): Generator<KubeObject> {
   const { items, kind: listKind } = list;
@@ -72,12 +72,22 @@ function* itemsOf(list: JsonObject, { apiVersion, kind }: KubeResource, what: st
     const named = isJsonObject(item) && isJsonObject(item['metadata']) && typeof item['metadata']['name'] === 'string';
     if (!named) throw new CannotSee(what, broken('an item of the list has no name'));
     const { managedFields, ...rest } = item['metadata'] as JsonObject;
-    const writers = kind === 'PersistentVolume' && Array.isArray(managedFields) ? managedFields : undefined;
-    const metadata = writers
-      ? { ...rest, managedFields: writers.filter(isJsonObject).map(({ manager }) => ({ manager })) }
-      : rest;
+    const writers = writersOf(kind, managedFields);
+    const metadata = writers.length > 0 ? { ...rest, managedFields: writers } : rest;
     yield { ...item, apiVersion, kind, metadata } as unknown as KubeObject;
   }
+}
+
+/**
+ * The names of the writers that matter. Only they tell that Terraform will write the policy of a volume back, and that the instance label of a
+ * claim or a set is that of Argo CD and not of Helm.
+ */
+function writersOf(kind: string, managedFields: Json | undefined): JsonObject[] {
+  const all = (Array.isArray(managedFields) ? managedFields : []).filter(isJsonObject);
+  const holdsData = kind === 'PersistentVolumeClaim' || kind === 'StatefulSet';
+  return all
+    .filter(({ manager }) => kind === 'PersistentVolume' || (holdsData && manager === 'argocd-controller'))
+    .map(({ manager = '' }) => ({ manager }));
 }
 
 function tokenOf({ metadata }: JsonObject): string {
