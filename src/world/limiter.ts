@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import pLimit, { type LimitFunction } from 'p-limit';
 
 /** Requests in flight, at first and at most. With more than 64 a real API server was no faster (docs/bench.md). */
@@ -30,6 +31,8 @@ export class Limiter {
       } finally {
         if (troubled) this.#halve(generation);
         else this.#grow();
+        // undici frees a connection one turn after its answer. A request that starts sooner opens another one.
+        await nextTurn();
       }
     });
   }

@@ -67,6 +67,19 @@ test('sixteen requests reach a server at first, and none is lost', async () => {
   await close();
 });
 
+test('there are no more connections than requests in flight', async () => {
+  const sockets = new Set<unknown>();
+  await using api = await startApi((_, response) => {
+    sockets.add(response.socket);
+    reply(response, 200, pvOf('pv-1'));
+  });
+  const { world, close } = await api.world(undefined, 20_000);
+  const name = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv-1' };
+  await Promise.all(Array.from({ length: 600 }, () => world.kube('cluster').get(name)));
+  expect(sockets.size).toBeLessThanOrEqual(64);
+  await close();
+});
+
 const PROXIED = '/api/v1/namespaces/shop/pods/zookeeper-0:8080/proxy/commands/monitor';
 
 test.each(['by itself', 'through the API server'])(
