@@ -67,6 +67,7 @@ function survivesJson(value: unknown): boolean {
   if (Array.isArray(value)) return value.every(survivesJson);
   return (
     Object.getPrototypeOf(value) === Object.prototype &&
-    Object.entries(value).every(([key, member]) => key !== '__proto__' && survivesJson(key) && survivesJson(member))
+    Object.keys(value).every((key) => key !== '__proto__' && key.isWellFormed()) &&
+    Object.values(value).every(survivesJson)
   );
 }

@@ -8,8 +8,8 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
  */
 const FEW = ['--heap-growing-percent=50', '--semi-space-growth-factor=1'];
 
-/** With thousands of objects alive memory is what runs out first: V8's own saver too, with a little more room to grow. */
-const MANY = ['--heap-growing-percent=22', '--semi-space-growth-factor=2', '--memory-saver-mode'];
+/** With thousands of objects alive, the heap grows in smaller steps. V8's saver would not lower the peak any further. */
+const MANY = ['--heap-growing-percent=20'];
 
 /** Alive, in bytes: that of some seven thousand volumes with their Changes (docs/bench.md). */
 const MUCH = 75e6;

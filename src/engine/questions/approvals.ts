@@ -42,7 +42,7 @@ export class Approvals {
       const items = step.effect === 'satisfied' ? [] : step.items;
       this.#bySteps.set(step.id, { items, envelope, since });
       const order = this.#order.get(step.id) ?? [];
-      this.#order.set(step.id, [...order, ...items.map((item) => item.key).filter((key) => !order.includes(key))]);
+      this.#order.set(step.id, [...new Set([...order, ...items.map((item) => item.key)])]);
     }
   }
 

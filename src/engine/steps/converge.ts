@@ -67,9 +67,8 @@ export async function unblock(instance: Instance, context: RunContext): Promise<
 
 async function planOnce(loop: StepLoop): Promise<PlannedStep | 'stopped'> {
   const { instance, context } = loop;
-  const seen = await foreseenOnce(loop);
-  if (seen === 'stopped') return 'stopped';
-  const planned = context.approvals.sharing(seen);
+  const planned = await foreseenOnce(loop);
+  if (planned === 'stopped') return 'stopped';
   context.host.tell({
     code: 'step.planned',
     level: 'debug',
@@ -83,15 +82,22 @@ async function planOnce(loop: StepLoop): Promise<PlannedStep | 'stopped'> {
 async function foreseenOnce(loop: StepLoop): Promise<PlannedStep | 'stopped'> {
   const { instance, context } = loop;
   for (;;) {
-    const look = await lookOnce(loop);
-    if (look === 'stopped') return 'stopped';
+    const planned = await sharedPlan(loop);
+    if (planned === 'stopped') return 'stopped';
     try {
-      return await foreseenStep(plannedStepOf(look, context.planning), context.planning);
+      return await foreseenStep(planned, context.planning);
     } catch (error) {
       if (!isDrctlError(error, CANNOT_SEE)) throw error;
       if (!(await recover(instance, error, loop.looking, context))) return 'stopped';
     }
   }
+}
+
+/** The look and its copies of the Changes end here, before the cluster is read again for the consequences. */
+async function sharedPlan(loop: StepLoop): Promise<PlannedStep | 'stopped'> {
+  const { approvals, planning } = loop.context;
+  const look = await lookOnce(loop);
+  return look === 'stopped' ? look : approvals.sharing(plannedStepOf(look, planning));
 }
 
 async function turnOf(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
