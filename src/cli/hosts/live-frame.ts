@@ -1,6 +1,7 @@
 import { shortRun } from '../../model/short-run.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
+import { doneTitle } from '../render/done-phase.ts';
 import { fitted, headline, section, twoEnds } from '../render/layout.ts';
 import { progressText } from '../render/progress.ts';
 import { clockText } from '../render/words.ts';
@@ -25,8 +26,8 @@ const INDENT = ' '.repeat(10);
 /** The whole live view, each line at most `width` wide, at most `rows - 1` and thirty of them. Pure. */
 export function frameOf(run: LiveRun, look: FrameLook): string[] {
   const { width } = look;
-  const ended = run.phases.filter(isDone);
-  const ahead = run.phases.filter(({ state }) => state === 'waiting');
+  const ended = run.phases.filter(isDone).flatMap(({ title, steps }) => doneTitle(title, steps));
+  const ahead = run.phases.filter(({ state }) => state === 'waiting').map(({ title }) => title);
   const head = [...headlineOf(run, look), twoEnds(clockOf(run, look.now), countOf(run), width), ''];
   const above = listOf('DONE', ended, width);
   const below = [
@@ -82,10 +83,10 @@ function countOf(run: LiveRun): string {
 }
 
 /** Titles in one paragraph; what does not fit on two lines is counted. */
-function listOf(label: string, phases: readonly LivePhase[], width: number): string[] {
+function listOf(label: string, phases: readonly string[], width: number): string[] {
   for (let shown = phases.length; shown > 0; shown -= 1) {
     const more = phases.length - shown;
-    const titles = phases.slice(0, shown).map(({ title }) => title);
+    const titles = phases.slice(0, shown);
     const lines = section(label, [`${titles.join(', ')}${more > 0 ? `, and ${more} more` : ''}`], width);
     if (lines.length <= LINES || shown === 1) return lines.slice(0, LINES);
   }

@@ -15,6 +15,8 @@ export interface LiveStep {
   title: string;
   state: 'waiting' | 'running' | 'ended';
   end: string;
+  /** False: its condition did not hold. */
+  when?: boolean;
   beganAt?: number;
   endedAt?: number;
   /** Milliseconds since the epoch: the last notice about it. */
@@ -63,13 +65,10 @@ export class LiveRun {
     this.impactAt = outline.impactAt === undefined ? undefined : Date.parse(outline.impactAt);
     for (const { id, title, objective, steps } of outline.phases) {
       const phase = this.#phase(id, title, objective);
-      for (const one of steps) {
-        const step = this.#step(one.id, phase);
-        step.title = one.title;
-        const end = outline.ended?.[one.id];
-        if (end !== undefined) Object.assign(step, { state: 'ended', end });
-      }
+      for (const one of steps) this.#step(one.id, phase).title = one.title;
     }
+    for (const [id, end] of Object.entries(outline.ended ?? {}))
+      Object.assign(this.#step(id), { state: 'ended', end, when: !outline.notDue?.includes(id) });
   }
 
   hear({ code, step, data }: Notice, at: number): void {
@@ -105,6 +104,7 @@ export class LiveRun {
       case 'step.began':
         this.#begin(step, at);
         step.title = word(data['title']) || step.title;
+        step.when = data['when'] !== false;
         return;
       case 'step.planned':
         this.#begin(step, at);
@@ -198,7 +198,7 @@ export class LiveRun {
     this.#steps.set(id, step);
     const home =
       phase ??
-      this.phases.find((one) => one.steps.some((other) => other.id === parent)) ??
+      this.phases.find((one) => one.steps.some((other) => other.id.split('[')[0] === parent)) ??
       this.phases.findLast((one) => one.state === 'running');
     if (home) insert(home.steps, step, parent);
     return step;

@@ -14,6 +14,8 @@ export interface Outline {
   }[];
   /** On resume: how each step ended that has ended. */
   readonly ended?: Readonly<Record<string, string>>;
+  /** On resume: the steps whose condition did not hold. */
+  readonly notDue?: readonly string[];
   /** On resume: about how many questions the run will have asked at its end. */
   readonly questions?: number;
 }
@@ -33,6 +35,7 @@ export function outlineOf(runbook: Runbook, impactAt: string | undefined, state?
       steps: steps.map((step) => ({ id: step.id, title: step.title })),
     })),
     ended: Object.fromEntries(ended),
+    notDue: Object.values(state?.steps ?? {}).flatMap(({ id, when }) => (when === false ? id : [])),
     ...(state && { questions: questionsOf(runbook, state) }),
   };
 }

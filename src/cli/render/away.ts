@@ -5,6 +5,7 @@ import { counted } from '../../model/counted.ts';
 import type { JournalLine } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { Runbook } from '../../model/runbook.ts';
+import { doneTitle } from './done-phase.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { exceptionTexts, startText, stepsText, titleOf, whyIn } from './status.ts';
 import { unfinishedLines } from './unfinished.ts';
@@ -74,15 +75,17 @@ function stopText(state: RunState): string {
 /** The titles of the phases that are done, or that are not: a resume looks at them again. Without the runbook the steps. */
 function phasesOf(state: RunState, runbook: AwayLook['runbook'], done: boolean): string[] {
   const isDone = (id: string): boolean => hasEnded(state.steps[id]) && state.steps[id]?.regressed === undefined;
-  const hasChanged = (id: string): boolean =>
-    Object.values(state.steps).some((step) => step.id.split('[')[0] === id && doneChanges(step).length > 0);
+  // the keys of a `forEach` stand for their step
+  const ran = Object.values(state.steps).filter(({ keys }) => keys === undefined);
   if (!runbook)
-    return Object.keys(state.steps)
-      .filter((id) => isDone(id) && done)
-      .map((id) => titleOfStep(state, id));
+    return ran.filter(({ id }) => isDone(id) && done).flatMap((step) => doneTitle(titleOfStep(state, step.id), [step]));
   return runbook.phases
     .filter(({ steps }) => steps.every(({ id }) => isDone(id)) === done)
-    .map(({ title, steps }) => (!done && steps.some(({ id }) => hasChanged(id)) ? `${title} (the rest)` : title));
+    .flatMap(({ title, steps }) => {
+      const own = ran.filter((one) => steps.some(({ id }) => id === one.id.split('[')[0]));
+      if (done) return doneTitle(title, own);
+      return own.some((one) => doneChanges(one).length > 0) ? `${title} (the rest)` : title;
+    });
 }
 
 function listed(titles: readonly string[]): string[] {

@@ -54,7 +54,12 @@ async function beginStep(instance: Instance, context: RunContext): Promise<StepO
     const when = before?.when ?? whenOf(instance, context);
     if (when === undefined) return 'stopped';
     await context.recorder.record({ type: 'step.began', step: id, when });
-    context.host.tell({ code: 'step.began', level: 'info', step: id, data: { title: step.title, uses: step.uses } });
+    context.host.tell({
+      code: 'step.began',
+      level: 'info',
+      step: id,
+      data: { title: step.title, uses: step.uses, when },
+    });
   }
   if (context.recorder.state.steps[id]?.when !== false) return 'go';
   await endStep(instance, 'satisfied', `its condition does not hold (${step.when ?? ''})`, context);
