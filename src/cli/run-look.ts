@@ -10,7 +10,7 @@ import { reportMarkdown } from '../report/markdown.ts';
 import { reportJson } from '../report/report.ts';
 import { shortRun } from '../model/short-run.ts';
 import { DrctlError, isDrctlError } from '../model/errors.ts';
-import type { StandingHold } from '../operations/standing-holds.ts';
+import type { StandingHold, StandingHolds } from '../operations/standing-holds.ts';
 import { heldAnywhere, heldJson, heldOn } from './held.ts';
 import { useColour, widthOf } from './host-of.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
@@ -113,12 +113,31 @@ async function showHoldsAlone(
     const nextSteps = [...holding.map(({ target }) => `drctl status --target ${target}`), ...noRun.nextSteps];
     throw new DrctlError('NoRun', 'user', [noRun.message, ...said].join('; '), { nextSteps });
   }
+  const width = process.stdout.columns ?? 100;
   const nothing = { run: null, outcome: null, waitingFor: [], steps: [], questions: [], drivenBy: null };
   process.stdout.write(
     flags.json
       ? documentText({ ...nothing, ...heldJson(held) })
-      : holdsText(printable(held), process.stdout.columns ?? 100),
+      : (await marksLostText(held, width, tools)) + holdsText(printable(held), width),
   );
+}
+
+/** A run that still keeps something stopped may have stopped more. Its journal tells, where it is in this store and can be read. */
+async function marksLostText(held: StandingHolds, width: number, tools: Toolbox): Promise<string> {
+  const store = await tools.store();
+  const holding = new Set(held.holds.flatMap(({ own, run }) => (own ? run : [])));
+  const texts = (await store.runs())
+    .filter((run) => holding.has(run))
+    .map(async (run) => {
+      try {
+        const { lines, carriedTo } = await store.read(run);
+        return markLostText(printable(foldRun(lines, carriedTo)), held, width, `Run ${shortRun(run)}`);
+      } catch (error) {
+        if (isDrctlError(error)) return '';
+        throw error;
+      }
+    });
+  return (await Promise.all(texts)).join('');
 }
 
 /** What an unfinished run has stopped, its own later steps start again: by themselves, while a process works on it. */

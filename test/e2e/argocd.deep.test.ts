@@ -101,6 +101,16 @@ test('protect-data is one question, and what any later runbook finds satisfied',
   assertCode(again, 2);
 });
 
+test('the plain status names a frozen Application that somebody has replaced', async () => {
+  assertCode(
+    await place.run(['run', 'protect-data', '--target', 'sandbox', '--param', 'namespace=metrics', '--yes']),
+    0,
+  );
+  expect((await place.run(['status'])).stdout).not.toContain('NO MARK');
+  await api.patch(APPLICATIONS, 'root', 'argocd', 'merge', { metadata: { annotations: null, labels: null } });
+  expect((await place.run(['status'])).stdout).toMatch(/^NO MARK {2}Run \w+ stopped Application argocd\/root\./);
+});
+
 test('an undo of the freeze says first what the unfreeze would refuse, and no flag answers it', async () => {
   const stopped = await place.run([...RUN, '--until', 'protect-data']);
   place.forgetAudit();

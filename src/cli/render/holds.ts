@@ -33,12 +33,17 @@ export function unmarkedText(run: string, state: RunState, width: number): strin
 }
 
 /** Objects that this run has left stopped, and that no longer have its mark. An object loses the mark when somebody replaces it. */
-export function markLostText(state: RunState, { holds, unseen }: StandingHolds, width: number): string {
+export function markLostText(
+  state: RunState,
+  { holds, unseen }: StandingHolds,
+  width: number,
+  who = 'This run',
+): string {
   const marked = new Set(holds.map(({ object }) => object));
   const stopped = leftoversOf(state).filter(({ off, isUnmarked }) => off !== undefined && !isUnmarked);
   const objects = [...new Set(stopped.flatMap(({ object }) => (marked.has(object) ? [] : object)))];
   if (objects.length === 0 || unseen.length > 0) return '';
-  const text = `NO MARK  This run stopped ${namesOf(objects, 'the report has')}. drctl does not see its mark there now. A later run or somebody else may have started, replaced or deleted that.`;
+  const text = `NO MARK  ${who} stopped ${namesOf(objects, 'the report has')}. drctl does not see its mark there now. A later run or somebody else may have started, replaced or deleted that.`;
   return `${wrapped(text, width).join('\n')}\n`;
 }
 
