@@ -109,6 +109,18 @@ test.each([
   ).toEqual(names);
 });
 
+test.each([
+  ['another spoke', 'west', deployed, ['files of another cluster']],
+  ['this spoke, by the mark of its neighbour', 'east', deployed, []],
+  ['a spoke that no mark tells', 'east', [], ['files of another cluster']],
+])('a kept claim without a mark is listed as out of sync for %s', async (_, name, marked, names) => {
+  const status = { resources: [listed('PersistentVolumeClaim', 'files', { status: 'OutOfSync' })] };
+  const files = make(`${ARGO} Application argocd/files`, { finalizers, status, spec: { destination: { name } } });
+  const third = make(`${ARGO} Application argocd/third`, { spec: { destination: { name: 'north' } } });
+  const here = { objects: [...marked, ...claimed('files', 'Retain')] };
+  expect(await inDanger(onHub(deleting(files)), here, { objects: [files, child, third] })).toEqual(names);
+});
+
 test('what a root waits for on the hub may let it prune a child, with the data of a spoke', async () => {
   const extra = listed('Application', 'shop', { group: 'argoproj.io', namespace: 'argocd', requiresPruning: true });
   const root = make(`${ARGO} Application argocd/root`, { spec: { syncPolicy: prune }, status: { resources: [extra] } });

@@ -6,6 +6,7 @@ import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { isData, keyOf, type Thing } from '../thing.ts';
+import { destinationOf, mayBeForOtherSpoke } from './argocd-destinations.ts';
 
 /** The settings of Argo CD, beside it (argo-cd docs: resource_tracking). */
 export const SETTINGS = 'argocd-cm';
@@ -42,10 +43,8 @@ const WATCHED = new Set([
 /** By what its status lists, and by the mark that a sync leaves on an object. */
 export function managedBy(application: Thing, view: ClusterView): Managed[] {
   const found = new Map<string, Managed>();
-  for (const one of listAt(application.object, 'status', 'resources')) {
-    const managed = listed(one, application, view);
-    if (managed) found.set(keyOf(managed.thing), managed);
-  }
+  for (const one of listAt(application.object, 'status', 'resources'))
+    for (const managed of listed(one, application, view)) found.set(keyOf(managed.thing), managed);
   // a new one has no status yet
   const isByLabel = found.size === 0 && goesByLabel(view);
   for (const thing of view.all()) {
@@ -71,9 +70,7 @@ export function claimsElsewhere({ endpoint }: Thing, whose = 'another cluster'):
 }
 
 function unlistedOf(application: Thing): Managed {
-  const { spec, metadata } = application.object;
-  const cluster = textAt(spec, 'destination', 'name') ?? textAt(spec, 'destination', 'server') ?? '';
-  const whose = `Application ${metadata.name} on cluster ${cluster} (Argo CD cannot tell what it has)`;
+  const whose = `Application ${application.object.metadata.name} on cluster ${destinationOf(application)} (Argo CD cannot tell what it has)`;
   const thing = claimsElsewhere(application, whose);
   return { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: false, isUnlisted: true };
 }
@@ -86,10 +83,8 @@ export function hooksRunningFor(application: Thing, view: ClusterView): Managed[
   return runningHooksOf(application.object).flatMap((one) => {
     const thing: Thing = { endpoint: application.endpoint, object: namedIn(one) };
     const { kind } = thing.object;
-    return (
-      listed(one, application, view) ??
-      (isTask(kind) ? [] : { thing, kind, prunable: false, isSynced: false, seen: true })
-    );
+    const known = listed(one, application, view);
+    return known.length > 0 || isTask(kind) ? known : { thing, kind, prunable: false, isSynced: false, seen: true };
   });
 }
 
@@ -133,7 +128,8 @@ export function namedIn(one: unknown): KubeObject {
   };
 }
 
-function listed(one: unknown, application: Thing, view: ClusterView): Managed | undefined {
+/** What an entry of `status.resources` stands for. Where nothing tells of which cluster it is, that is two objects. */
+function listed(one: unknown, application: Thing, view: ClusterView): Managed[] {
   const named = namedIn(one);
   const { kind } = named;
   const prunable = fieldOf(one, 'requiresPruning') === true;
@@ -142,23 +138,20 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed | 
   const thing = endpoints.map((endpoint) => view.find({ endpoint, object: named })).find((live) => live !== undefined);
   // Argo CD may leave a definition without its mark
   const isMarked = (isSynced || prunable) && kind !== 'CustomResourceDefinition';
-  if (thing && !isNamesake(thing, application, view, isMarked)) return { thing, kind, prunable, isSynced, seen: true };
+  const isHere = thing !== undefined && !isNamesake(thing, application, view, isMarked);
+  const here = isHere ? [{ thing, kind, prunable, isSynced, seen: true }] : [];
+  if (isHere && (!mayBeForOtherSpoke(application, view) || marks(application, thing, view))) return here;
   // under its plain name it would take the place of this cluster's object in the view
   const object = thing
     ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }
     : named;
   const isMissing = textAt(one, 'health', 'status') === 'Missing';
-  return WATCHED.has(kind) || (isRemote(application) && mayTakeAlong(named))
-    ? {
-        thing: { endpoint: application.endpoint, object },
-        kind,
-        prunable,
-        isSynced,
-        isMissing,
-        seen: false,
-        isRemote: isRemote(application),
-      }
-    : undefined;
+  if (!WATCHED.has(kind) && !(isRemote(application) && mayTakeAlong(named))) return here;
+  const unseen = { endpoint: application.endpoint, object };
+  return [
+    ...here,
+    { thing: unseen, kind, prunable, isSynced, isMissing, seen: false, isRemote: isRemote(application) },
+  ];
 }
 
 /**
