@@ -2,6 +2,7 @@ import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/can
 import { isMadeAfter, isReleasedSince, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
+import { diskKeysOf } from '../../inventory/same-disk.ts';
 import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
@@ -20,7 +21,7 @@ export interface Bare {
 
 /**
  * PersistentVolumes that the manifests have and the cluster has not. Shares of other drivers may well have one handle. A Released one is left out
- * where its claim was on another one before the incident start, unless a person chooses it.
+ * where its claim or its disk had another one before the incident start, unless a person chooses it.
  */
 export function dumpedIn(
   objects: readonly KubeObject[],
@@ -31,23 +32,26 @@ export function dumpedIn(
   const names = new Set(pvs.map(({ name }) => name));
   const disks = new Set(pvs.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []));
   const keyOf = ({ claim }: PvFacts): string | undefined => claim && `${claim.namespace}/${claim.name}`;
+  const all = objects.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
+  const diskKeyOf = diskKeysOf(all);
+  const diskOf = (one: PvFacts): string | undefined => (isDisk(one) ? diskKeyOf(one) : undefined);
   // a dump of after the incident start has the new, empty volume as Bound, and the one with the data as Released
-  const bound = new Set(
-    objects
-      .filter(({ kind }) => kind === 'PersistentVolume')
-      .map(pvFactsOf)
-      .filter(({ phase, createdAt = '' }) => phase === 'Bound' && Date.parse(createdAt) < Date.parse(impactAt))
-      .flatMap((one) => keyOf(one) ?? []),
+  const inUse = all.filter(
+    ({ phase, createdAt = '' }) => phase === 'Bound' && Date.parse(createdAt) < Date.parse(impactAt),
   );
+  const bound = new Set(inUse.flatMap((one) => keyOf(one) ?? []));
+  const used = new Set(inUse.flatMap((one) => diskOf(one) ?? []));
   const isSaved = savedAmong(situation);
   // the Bound one may be of an older dump
   const mayBeLast = (one: PvFacts): boolean =>
     !isMadeAfter(one.createdAt, impactAt) && (isSaved(one) || !mayBeGivenUp(one, impactAt));
-  const isEarlier = (one: PvFacts): boolean =>
-    one.phase === 'Released' &&
-    !mayBeLast(one) &&
-    bound.has(keyOf(one) ?? '') &&
-    !isNamed({ pv: one }, choices[keyOf(one) ?? '']);
+  const isEarlier = (one: PvFacts): boolean => {
+    if (one.phase !== 'Released' || mayBeLast(one)) return false;
+    const chosen = choices[keyOf(one) ?? ''];
+    // the id of a disk means the volume that used it last
+    if (used.has(diskOf(one) ?? '')) return chosen !== one.name;
+    return bound.has(keyOf(one) ?? '') && !isNamed({ pv: one }, chosen);
+  };
   return objects.filter(
     (one) =>
       one.kind === 'PersistentVolume' &&
@@ -118,16 +122,19 @@ export function barestOf(
     // a person may know of any disk whose it is, also without a tag
     const isUsed = (id: string): boolean => [...volumes, ...strayed].some(({ handle }) => handle === id);
     const free = cloud?.volumes.find(({ id }) => id === chosen && !isUsed(id));
-    const only = all.find((one) => isNamed(asCandidate(one), chosen, impactAt)) ?? (free && { disk: free });
+    const named = all.filter((one) => isNamed(asCandidate(one), chosen, impactAt));
+    const objects = named.flatMap(({ dump }) => dump?.metadata.name ?? []);
+    if (objects.length > 1 && !objects.includes(chosen)) return { several: objects };
+    const only = named.find(({ dump }) => dump?.metadata.name === chosen) ?? named[0] ?? (free && { disk: free });
     return only ? { only } : {};
   }
   if (left.length > disks.length) {
     const live = left.filter(({ cloud: disk }) => !disk || !disks.includes(disk));
     const isOpen = dumps.length > 0 && live.every((one) => mayNotBeLast(one, dumps, impactAt));
-    return isOpen ? { several: [...all.map(nameOfBare), ...live.flatMap(({ pv }) => pv?.name ?? [])] } : {};
+    return isOpen ? { several: [...namesOf(all), ...live.flatMap(({ pv }) => pv?.name ?? [])] } : {};
   }
   const [only] = all;
-  if (all.length > 1) return dumps.length > 0 ? { several: all.map(nameOfBare) } : {};
+  if (all.length > 1) return dumps.length > 0 ? { several: namesOf(all) } : {};
   // a copy has the tags of what it was made from: unless ebs/restore made it, a person says whether it is right
   const isCopy = only?.disk?.snapshotId !== undefined && !isOwnCopy(only.disk, situation) && !only.dump;
   return only && !isCopy ? { only } : {};
@@ -177,6 +184,13 @@ function asCandidate({ disk, dump }: Bare): Candidate {
 export function volumeIn(bare: Bare): string {
   const pv = bare.dump && pvFactsOf(bare.dump);
   return (pv && isDisk(pv) ? pv.handle : undefined) ?? nameOfBare(bare);
+}
+
+/** Two dumped volumes of one disk differ only by their own names. */
+function namesOf(all: readonly Bare[]): string[] {
+  return [...Map.groupBy(all, nameOfBare)].flatMap(([name, same]) =>
+    same.length === 1 ? name : same.map(({ dump }) => dump?.metadata.name ?? name),
+  );
 }
 
 /** By which `--choose` knows it. */

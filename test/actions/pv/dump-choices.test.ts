@@ -14,8 +14,8 @@ function dumpOf(creationTimestamp: string, more: PvOptions = {}): KubeObject {
   return { ...dump, metadata: { ...dump.metadata, creationTimestamp } };
 }
 
-function planWith(dump: KubeObject, live: readonly KubeObject[], choices = {}) {
-  const files = [{ path: '/m/pv.yaml', text: JSON.stringify(dump) }];
+function planWith(dump: KubeObject | KubeObject[], live: readonly KubeObject[], choices = {}) {
+  const files = [dump].flat().map((one, at) => ({ path: `/m/${at}.yaml`, text: JSON.stringify(one) }));
   const still = {
     objects: [namespaceObject(), nodeObject(), ...live],
     files,
@@ -68,4 +68,30 @@ it.each([
   expect(changesIn(await plan({ 'shop/data-kafka-0': name }))).toMatchObject([
     { after: { spec: { csi: { volumeHandle: 'c' } } } },
   ]);
+});
+
+const EBS = { driver: 'ebs.csi.aws.com', handle: 'vol-0' };
+
+it.each<[string, PvOptions, string | undefined, string | undefined]>([
+  ['the Bound one is made', { phase: 'Released' }, undefined, 'pv-b'],
+  ['the id of the disk means the Bound one', { phase: 'Released' }, 'vol-0', 'pv-b'],
+  ['the Released one is chosen by its name', { phase: 'Released' }, 'pv-a', 'pv-a'],
+  ['two Bound ones are offered by their names', {}, undefined, undefined],
+  ['the id of the disk does not decide between two Bound ones', {}, 'vol-0', undefined],
+])('two dumped volumes of one disk, in any order: %s', async (_, older, chosen, made) => {
+  const dumps = [dumpOf(OLDER, { ...EBS, name: 'pv-a', ...older }), dumpOf(NEWER, EBS)];
+  for (const order of [dumps, dumps.toReversed()]) {
+    const planned = await planWith(order, [], chosen === undefined ? {} : { 'shop/data-kafka-0': chosen });
+    if (made === undefined) expect(blockedBecause(planned)).toMatch(/: (pv-a, pv-b|pv-b, pv-a)$/m);
+    else expect(changesIn(planned).map(({ object }) => object.name)).toEqual([made]);
+  }
+});
+
+it('a Released dump does not give its claim a disk that another namespace has had since', async () => {
+  const files = [dumpOf(OLDER, { name: 'pv-a', phase: 'Released' }), dumpOf(NEWER, { claim: 'blog/data' })].map(
+    (one, at) => ({ path: `/m/${at}.yaml`, text: JSON.stringify(one) }),
+  );
+  const given = { namespace: 'shop', manifests: '/m', claims: ['data-kafka-0'] };
+  const planned = await planIn(pvRebuild, given, { objects: [namespaceObject(), nodeObject()], files }, { impactAt });
+  expect(planned.effect).toBe('satisfied');
 });
