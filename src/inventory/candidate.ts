@@ -72,6 +72,8 @@ export interface Problem {
   readonly text: string;
   /** What to type about this one, where more is known than its kind tells. */
   readonly next?: readonly string[];
+  /** Of `dead-node` and `gone-node`: the one that holds the volume there. */
+  readonly attachment?: AttachmentFacts;
 }
 
 export type ProblemCode =
@@ -94,6 +96,8 @@ export type ProblemCode =
   | 'class'
   | 'attached-elsewhere'
   | 'dead-node'
+  | 'gone-node'
+  | 'node-folder'
   | 'new-claim'
   | 'in-use'
   | 'refused';

@@ -57,7 +57,8 @@ export function attachmentProblems(own: OwnVolume, survey: Survey): Problem[] {
     .map((attachment): Problem => {
       const state = byName.has(attachment.node) ? 'not Ready' : 'gone';
       return {
-        code: 'dead-node',
+        code: state === 'gone' ? 'gone-node' : 'dead-node',
+        attachment,
         text: `VolumeAttachment ${attachment.name} holds ${own.pv.name} on node ${attachment.node}, which is ${state}`,
       };
     });

@@ -11,6 +11,7 @@ import {
 import type { ClaimFacts } from './claim.ts';
 import { newClaimProblems, isNewer } from './new-volumes.ts';
 import { otherDiskProblems } from './other-disk.ts';
+import { folderDoubt } from './node-folders.ts';
 import { attachmentProblems, zoneProblems } from './placement.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { bytesOf, gibOf } from './quantity.ts';
@@ -45,9 +46,18 @@ export function problemsOf(question: Question): Problem[] {
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
     ...zoneProblems(own, question.survey),
+    ...folderProblems(own, question),
     ...attachmentProblems(own, question.survey),
     ...liveProblems(own, question),
   ];
+}
+
+/** A person is asked before a pod can start. Of a claim that is on its volume already, the last look asks. */
+function folderProblems({ pv }: OwnVolume, { claim, survey, impactAt }: Question): Problem[] {
+  const text = folderDoubt(pv, survey.nodes, impactAt);
+  return text === undefined || claim.chosen !== undefined || pv.phase === 'Bound'
+    ? []
+    : [{ code: 'node-folder', text }];
 }
 
 function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question): Problem[] {

@@ -66,6 +66,7 @@ export interface NodeFacts {
   readonly host?: string;
   /** EC2 instance id out of the providerID. */
   readonly instance?: string;
+  readonly createdAt?: string;
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -158,7 +159,7 @@ function attachmentFactsOf(attachment: KubeObject): AttachmentFacts {
   };
 }
 
-function nodeFactsOf(node: KubeObject): NodeFacts {
+export function nodeFactsOf(node: KubeObject): NodeFacts {
   const ready = listAt(node, 'status', 'conditions').some(
     (condition) => textAt(condition, 'type') === 'Ready' && textAt(condition, 'status') === 'True',
   );
@@ -174,6 +175,7 @@ function nodeFactsOf(node: KubeObject): NodeFacts {
     ...(node.metadata.labels?.[OLD_ZONE_KEY] !== undefined && { hasOldLabel: true as const }),
     ...(host !== undefined && { host }),
     ...(instance !== undefined && { instance }),
+    ...(node.metadata.creationTimestamp !== undefined && { createdAt: node.metadata.creationTimestamp }),
     ...(node.metadata.labels && { labels: node.metadata.labels }),
   };
 }

@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
+import { folderDoubt } from '../inventory/node-folders.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
@@ -17,9 +18,19 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
       all.filter((one) => !isRestoredByStep(one)),
       at,
     );
-  return [chosenInstead, withoutPod, ageOfOthers, byTagsAlone, madeShortlyBefore]
+  return [chosenInstead, withoutPod, ageOfOthers, byTagsAlone, madeShortlyBefore, onSomeNode]
     .map((note) => note(claims, at))
     .join('');
+}
+
+/** A person may have chosen such a volume for another reason, and was then not asked about its node. */
+function onSomeNode(claims: readonly ClaimFacts[], { chosen, pvs, nodes, since }: Indexed): string {
+  const [first, ...more] = claims.filter(({ namespace, name, volumeName = '' }) => {
+    const pv = pvs.get(volumeName);
+    return pv && chosen.has(`${namespace}/${name}`) && folderDoubt(pv, nodes, since) !== undefined;
+  });
+  const others = more.length > 0 ? ` and ${more.length} more` : '';
+  return first ? `; drctl has not seen which node has the folder with the data of ${first.name}${others}` : '';
 }
 
 /** They may be of members that a set had once, or of some that it should have and nobody has started. */

@@ -3,6 +3,7 @@ import { isUnfinished } from '../inventory/disks.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
+import { folderDoubt } from '../inventory/node-folders.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
 import { lossIn, notesOn } from './claim-notes.ts';
@@ -109,7 +110,7 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   const picked = onFreeVolume(claim, pv, at);
   if (picked) return picked;
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
-  const other = found.text === OLD ? besideAnother(claim, pv, at) : undefined;
+  const other = found.text === OLD ? (besideAnother(claim, pv, at) ?? onOtherNode(claim, pv, at)) : undefined;
   if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
   const disk = at.disks?.get(id ?? '');
   return ofAnotherLife(claim, pv, at) ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
@@ -154,6 +155,13 @@ function besideAnother(claim: ClaimFacts, pv: PvFacts, { waiting, chosen, before
   if (earlier.length === 0 || earlier.includes(diskOf(pv))) return undefined;
   const text = `Claim ${name} is on ${pv.name}, and its volume ${untilText(before.get(claim.name))} was ${earlier.join(' or ')}. ${next}`;
   return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
+}
+
+function onOtherNode({ namespace, name }: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
+  const doubt = folderDoubt(pv, at.nodes, at.since);
+  if (doubt === undefined || at.chosen.has(`${namespace}/${name}`)) return undefined;
+  const text = `${doubt}. If the pod has the data: --choose ${namespace}/${name}=${pv.name}`;
+  return { state: 'unseen', text, look: `kubectl get pods -n ${namespace} -o wide` };
 }
 
 /** A person or the manifests have said whose data the claim is to have, and its disk has other data. */

@@ -4,6 +4,7 @@ import type { Source } from '../inventory/copies.ts';
 import { type BackupTimes, type FileRestore, isFilled } from '../inventory/file-restores.ts';
 import { isMadeAfter, isReleasedSince, LATELY } from '../inventory/lately.ts';
 import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
+import type { NodeFacts } from '../inventory/survey.ts';
 import { ec2VolumeIdOf, isFolder } from '../inventory/volume-handle.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { VolumeBefore } from '../ports/prover.ts';
@@ -31,6 +32,7 @@ export interface Ground {
   readonly zones: ReadonlySet<string>;
   /** Nodes still have the label by which zones were named before. */
   readonly hasOldLabels: boolean;
+  readonly nodes: readonly NodeFacts[];
   /** RFC 3339: when the disaster began. */
   readonly since?: string;
   /** RFC 3339: when the run began. */
@@ -100,6 +102,7 @@ export interface Indexed extends Pick<
   | 'before'
   | 'zones'
   | 'hasOldLabels'
+  | 'nodes'
 > {
   readonly pvs: ReadonlyMap<string, PvFacts>;
   readonly disks?: ReadonlyMap<string, CloudVolume>;

@@ -3,9 +3,10 @@ import { emptyCopies, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
 import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
 import { isMadeAfter, SECOND } from '../inventory/lately.ts';
-import { OLD_ZONE_KEY, type PvFacts, pvFactsOf, ZONE_KEY } from '../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../inventory/strays.ts';
 import { successorsOf } from '../inventory/successors.ts';
+import { nodeFactsOf } from '../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { podFactsOf } from '../inventory/workloads.ts';
 import { alongsideFlags } from '../model/alongside.ts';
@@ -154,10 +155,7 @@ function storageOf(namespace: string, kube: KubeReader) {
     })),
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     kube.facts('v1', 'Pod', { namespace }, podFactsOf),
-    kube.facts('v1', 'Node', {}, ({ metadata: { labels = {} } }) => ({
-      zone: labels[ZONE_KEY],
-      isOld: labels[OLD_ZONE_KEY] !== undefined,
-    })),
+    kube.facts('v1', 'Node', {}, nodeFactsOf),
   ]);
 }
 
@@ -207,7 +205,8 @@ async function claimsIn(
     ...place,
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
     zones: new Set(nodes.flatMap(({ zone }) => zone ?? [])),
-    hasOldLabels: nodes.some(({ isOld }) => isOld),
+    hasOldLabels: nodes.some(({ hasOldLabel }) => hasOldLabel),
+    nodes,
     mounted,
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,

@@ -1,4 +1,4 @@
-import { type Candidate, isNamed, type ProblemCode } from '../../inventory/candidate.ts';
+import { type Candidate, isNamed, type Problem, type ProblemCode } from '../../inventory/candidate.ts';
 import { isWaiting } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
@@ -13,7 +13,7 @@ import { showLine, snapshotsLine, snapshotsOf } from '../next.ts';
 import { renamedLines } from './earlier-names.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
-const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> = {
+const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => readonly string[]>> = {
   'no-volume': noVolumeLines,
   'two-volumes': (match) => [...lostClusterLines(match), ...chooseLines(match)],
   held: ({ claim }) => [showLine('pvc', undefined, claim.namespace)],
@@ -107,12 +107,19 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match) => readonly string[]>> =
       `if it is stopped or gone: ${keptFirst(own)}aws ec2 detach-volume --volume-id ${own?.cloud?.id ?? 'vol-…'}`,
     ];
   },
-  'dead-node': ({ own }) => [
+  'dead-node': ({ own }, { attachment }) => [
     'see the machine: kubectl get nodes -o wide',
-    ...(own?.attachments ?? []).map(
-      ({ node }) =>
-        `if it is surely off: ${keptFirst(own)}kubectl taint node ${node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
-    ),
+    `if it is surely off: ${keptFirst(own)}kubectl taint node ${attachment?.node ?? 'NODE'} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`,
+  ],
+  // fact 15
+  'gone-node': (_, { attachment }) => [
+    `Kubernetes usually detaches it about six minutes after its pod is gone. Wait for that, or see why it fails: kubectl describe volumeattachment ${attachment?.name ?? 'NAME'}`,
+    `if it stays, and the machine is surely off, let the driver detach it. drctl cannot judge that, so this command stops, and says how to go on: kubectl delete volumeattachment ${attachment?.name ?? 'NAME'}`,
+  ],
+  'node-folder': ({ own, claim }) => [
+    `find the node that has the data in this folder: kubectl describe pv ${own?.pv.name ?? 'NAME'}`,
+    'if the pod could start elsewhere, give it a nodeSelector in its manifest, and resume with --accept-definition --because "…"',
+    `once it can start only where its data is: --choose ${claim.namespace}/${claim.name}=${own?.pv.name ?? 'NAME'}`,
   ],
   'in-use': ({ claim }) => [showLine('pods', undefined, claim.namespace)],
   refused: ({ claim }) => [
@@ -270,7 +277,7 @@ export function unblockLines(
       `then name that disk: --choose ${claim.namespace}/${claim.name}=VOLUME`,
       'only a step with ebs/restore makes a disk by itself: namespace-deleted and cluster-lost have one',
     ];
-  const lines = first.next ?? (leaving.includes(match) ? terminatingLines(leaving) : NEXT[first.code](match));
+  const lines = first.next ?? (leaving.includes(match) ? terminatingLines(leaving) : NEXT[first.code](match, first));
   const deletes = lines.some((line) => MAY_DELETE.test(line));
   // the choice may be wrong, so this line comes before any advice to delete
   const back =
