@@ -24,14 +24,20 @@ export function askWhich(
     const madeAt = cloud?.createTime ?? (pv ?? dump)?.createdAt ?? '';
     const made = madeAt === '' ? '' : ` (made ${madeAt.slice(0, 16)}Z)`;
     const state = dump && isSaved(dump) ? ', which somebody deleted and drctl saved,' : stateOf(pv, dump);
-    return { madeAt, line: `if ${name}${made}${state} is right: --choose ${of}=${name}` };
+    return {
+      madeAt,
+      wasBound: Number(dump?.phase === 'Bound'),
+      line: `if ${name}${made}${state} is right: --choose ${of}=${name}`,
+    };
   });
   // what was made after the disaster may be empty, so it comes last
   const rankOf = (madeAt: string): string => (isMadeAfter(madeAt, situation.impactAt) ? '' : `at ${madeAt}`);
   return {
     effect: 'blocked',
     because: `${names.length} volumes could be that of ${of}: ${names.join(', ')}`,
-    next: lines.toSorted((a, b) => rankOf(b.madeAt).localeCompare(rankOf(a.madeAt))).map(({ line }) => line),
+    next: lines
+      .toSorted((a, b) => rankOf(b.madeAt).localeCompare(rankOf(a.madeAt)) || b.wasBound - a.wasBound)
+      .map(({ line }) => line),
     lasting: true,
   };
 }

@@ -95,3 +95,8 @@ it('a Released dump does not give its claim a disk that another namespace has ha
   const planned = await planIn(pvRebuild, given, { objects: [namespaceObject(), nodeObject()], files }, { impactAt });
   expect(planned.effect).toBe('satisfied');
 });
+
+it('of dumps without dates, the Bound one is offered first', async () => {
+  const planned = await planWith([dumpOf('', { name: 'pv-a', phase: 'Released' }), dumpOf('')], []);
+  expect(blockedBecause(planned)).toMatch(/if pv-b.*\nif pv-a/);
+});
