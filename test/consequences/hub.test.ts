@@ -140,8 +140,10 @@ test.each([
   expect(await inDanger(change, { objects: [...plain, ...deployed] }, { objects: [child, settings] })).toEqual(names);
 });
 
-const writtenBy = (manager: string, one: KubeObject): KubeObject =>
-  ({ ...one, metadata: { ...one.metadata, managedFields: [{ manager }] } }) as KubeObject;
+const writtenBy = (manager: string, one: KubeObject): KubeObject => ({
+  ...one,
+  metadata: { ...one.metadata, managedFields: [{ manager }] },
+});
 const owned = claimed('data-db-0', 'Delete', { labels, owners: [set] });
 
 test.each([

@@ -35,7 +35,7 @@ export function outlineOf(runbook: Runbook, impactAt: string | undefined, state?
       steps: steps.map((step) => ({ id: step.id, title: step.title })),
     })),
     ended: Object.fromEntries(ended),
-    notDue: Object.values(state?.steps ?? {}).flatMap(({ id, when }) => (when === false ? id : [])),
+    notDue: Object.values(state?.steps ?? {}).flatMap(({ id, when }) => (when ? [] : id)),
     ...(state && { questions: questionsOf(runbook, state) }),
   };
 }

@@ -82,8 +82,11 @@ it.each<[string, PvOptions, string | undefined, string | undefined]>([
   const dumps = [dumpOf(OLDER, { ...EBS, name: 'pv-a', ...older }), dumpOf(NEWER, EBS)];
   for (const order of [dumps, dumps.toReversed()]) {
     const planned = await planWith(order, [], chosen === undefined ? {} : { 'shop/data-kafka-0': chosen });
-    if (made === undefined) expect(blockedBecause(planned)).toMatch(/: (pv-a, pv-b|pv-b, pv-a)$/m);
-    else expect(changesIn(planned).map(({ object }) => object.name)).toEqual([made]);
+    const names =
+      planned.effect === 'blocked'
+        ? planned.because.match(/pv-\w/g)
+        : changesIn(planned).map(({ object }) => object.name);
+    expect([planned.effect, names?.toSorted()]).toEqual(made ? ['changes', [made]] : ['blocked', ['pv-a', 'pv-b']]);
   }
 });
 

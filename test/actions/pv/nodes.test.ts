@@ -36,7 +36,7 @@ describe.each([
 
   it('at the last look', async () => {
     const objects = [...nodes, ...(WELL.objects ?? []).map((one) => (one === volume ? folderOf(one) : one))];
-    expect(wrongIn(await look({ objects }))).toEqual(isAsked ? [expect.stringContaining('is a folder of')] : []);
+    expect(wrongIn(await look({ objects })).join()).toMatch(isAsked ? /^unseen: pv-0 is a folder of/ : /^$/);
   });
 });
 
