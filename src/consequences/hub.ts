@@ -1,6 +1,7 @@
 import { instancesOf, marksOf, marksOn } from '../inventory/argocd-marks.ts';
 import { applicationOf, labelledApplicationOf } from '../inventory/deployed.ts';
 import { listAt, textAt } from '../inventory/fields.ts';
+import { RECENT } from '../inventory/lately.ts';
 import type { Change } from '../model/change.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { isRemote, namedIn } from './rules/argocd-resources.ts';
@@ -51,12 +52,18 @@ function withParents(children: readonly Thing[], all: readonly Thing[]): Thing[]
   return [...found];
 }
 
-/** Whether some Argo CD has deployed one of these. Helm writes none of these marks, but a restore copies them from another cluster. */
-export function showsArgocd(things: readonly Thing[]): boolean {
+/**
+ * Whether some Argo CD has deployed one of these. Helm writes none of these marks. A restore copies them from another cluster, so those of a
+ * recent restore count only against a deletion. `now`: ms since 1970.
+ */
+export function showsArgocd(things: readonly Thing[], changes: readonly Change[], now: number): boolean {
+  const deletes = changes.some(({ after }) => after === null);
   return things.some(({ object }) => {
-    const { labels = {} } = object.metadata;
+    const { labels = {}, creationTimestamp = '' } = object.metadata;
     const isMarked =
       (applicationOf(object) ?? labelledApplicationOf(object)) !== undefined || 'argocd.argoproj.io/instance' in labels;
-    return isMarked && !('velero.io/restore-name' in labels);
+    return (
+      isMarked && (deletes || !('velero.io/restore-name' in labels) || Date.parse(creationTimestamp) < now - RECENT)
+    );
   });
 }

@@ -88,7 +88,8 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     things.push(...deployers, ...settings.map((object): Thing => ({ endpoint: 'argocd', object })));
   }
   // a hub that the target does not name deploys here all the same
-  const mayBeSpoke = !apart && changes.length > 0 && !unread.has('Application') && showsArgocd(things);
+  const mayBeSpoke =
+    !apart && changes.length > 0 && !unread.has('Application') && showsArgocd(things, changes, targetTime(world));
   if (mayBeSpoke && !(await world.kube('cluster').resource(ARGO, 'Application'))) unread.add('Application');
   const applied = await appliedOf(changes, world);
   const known = await withStrays(things, changes, world);

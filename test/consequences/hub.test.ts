@@ -161,3 +161,12 @@ test('a claim alone shows a hub that tracks by label', async () => {
   const here = claimed('uploads', 'Delete', { labels }).map((one) => writtenBy('argocd-controller', one));
   expect(await inDanger(SETTINGS, { objects: here, unserved: ['Application'] })).toEqual(['uploads']);
 });
+
+test.each([
+  ['long ago', '2025-01-01T00:00:00Z', SETTINGS],
+  ['just now, against a deletion', '2099-01-01T00:00:00Z', deleting(web)],
+])('a mark shows a hub although Velero has restored it %s', async (_, creationTimestamp, change) => {
+  const restored = claimed('uploads', 'Delete', { ...UPLOADS, labels: { 'velero.io/restore-name': 'r' } });
+  const here = restored.map((one) => ({ ...one, metadata: { ...one.metadata, creationTimestamp } }));
+  expect(await inDanger(change, { objects: [web, ...here], unserved: ['Application'] })).toEqual(['uploads']);
+});

@@ -106,8 +106,8 @@ function contentOf({ object }: Thing): unknown {
 
 /** It has pods of an older template, or more than it wants. */
 function isUnderWay(workload: Thing): boolean {
-  const [pods = 0, updated = 0] = ['replicas', 'updatedReplicas'].map((field) =>
-    numberAt(workload.object, 'status', field),
-  );
-  return pods > Math.min(updated, membersOf(workload));
+  const count = (field: string): number => numberAt(workload.object, 'status', field) ?? 0;
+  return workload.object.kind === 'DaemonSet'
+    ? count('currentNumberScheduled') + count('numberMisscheduled') > count('updatedNumberScheduled')
+    : count('replicas') > Math.min(count('updatedReplicas'), membersOf(workload));
 }

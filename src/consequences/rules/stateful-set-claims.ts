@@ -1,6 +1,6 @@
 import { isAboutToSync } from '../../inventory/acting.ts';
 import { kubeWriteOf } from '../../changes/index.ts';
-import { LAST_APPLIED } from '../../inventory/deployed.ts';
+import { actsByItself, deployerOf, LAST_APPLIED } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
@@ -46,9 +46,21 @@ function takenUp(was: Thing | undefined, is: Thing, view: ClusterView): Reaction
   const mayDelete = deletesWhenScaled(is) || (was !== undefined && deletesWhenScaled(was)) || isDeleteInManifest(is);
   if (!mayDelete || membersOf(is) <= membersOf(was)) return [];
   const through = `${nameOf(is)} takes it up, and deletes it when anybody scales back, as Argo CD or an autoscaler does (whenScaled: Delete). To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
-  return claimsOutside(was ?? is, membersOf(was), view)
-    .filter((claim) => hasMemberWith(claim, is) && dataOf(claim, view) === 'lost')
+  const claims = claimsOutside(was ?? is, membersOf(was), view).filter((claim) => hasMemberWith(claim, is));
+  return [...claims, ...volumesFor(is, view)]
+    .filter((one) => dataOf(one, view) === 'lost')
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
+}
+
+/** The volumes that are reserved for a claim which a member will make. */
+function volumesFor(set: Thing, view: ClusterView): Thing[] {
+  return view.ofKind('', 'PersistentVolume').filter(({ endpoint, object }) => {
+    const [namespace = '', name = '', uid] = ['namespace', 'name', 'uid'].map((field) =>
+      textAt(object, 'spec', 'claimRef', field),
+    );
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { namespace, name } };
+    return uid === undefined && hasMemberWith({ endpoint, object: claim }, set);
+  });
 }
 
 /** Somebody has set Retain on the cluster only. Argo CD may write Delete back while the pods still end. */
@@ -81,6 +93,18 @@ function adopted(set: Thing, view: ClusterView): Reaction[] {
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
+/** The same where its deployer or its operator makes it anew. A manifest without `replicas` gives it one member. */
+function madeAgain(set: Thing, view: ClusterView): Reaction[] {
+  const deployer = deployerOf(set.object) ?? '';
+  const [owner] = set.object.metadata.ownerReferences ?? [];
+  const by = actsByItself(deployer) ? deployer : owner && `${owner.kind} ${owner.name}`;
+  if (by === undefined || !(deletesWhenScaled(set) || isDeleteInManifest(set))) return [];
+  const through = `${by} may make ${nameOf(set)} again, with fewer members. That deletes the claims of the others (whenScaled: Delete): keep-volumes first`;
+  return claimsOutside(set, 0, view)
+    .filter((claim) => hasMemberWith(claim, set) && dataOf(claim, view) === 'lost')
+    .map((thing) => ({ thing, through, data: 'unknown', may: true }));
+}
+
 export function deletesWhenScaled(set: Thing): boolean {
   return policyOf(set, 'whenScaled') === 'Delete';
 }
@@ -99,7 +123,8 @@ export function claimsOutside(set: Thing, members: number, view: ClusterView): T
 }
 
 function deletedWith({ was, orphans }: ObjectEvent, view: ClusterView): Reaction[] {
-  if (!was || orphans === true || policyOf(was, 'whenDeleted') !== 'Delete') return [];
+  if (was && orphans === true) return madeAgain(was, view);
+  if (!was || policyOf(was, 'whenDeleted') !== 'Delete') return [];
   const through = `${nameOf(was)} takes its claims along (whenDeleted: Delete)`;
   // one of a member that it does not have goes only where it names the set as its owner: the garbage collector sees to that
   const outside = new Set(claimsOutside(was, membersOf(was), view));

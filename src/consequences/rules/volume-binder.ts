@@ -5,6 +5,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
+import { mayMakePods } from './new-pods.ts';
 
 /**
  * A volume whose `claimRef` names a claim that is not there, by uid, is Released; with policy Delete its disk goes at once
@@ -21,8 +22,10 @@ export const volumeBinder: ConsequenceRule = {
       ? before !== null &&
         (isJsonObject(fieldOf(after, 'spec', 'claimRef')) || isJsonObject(fieldOf(after, 'metadata', 'annotations')))
       : hasScratch(after),
-  react({ was, is }: ObjectEvent, view): Reaction[] {
-    if (is && hasScratch(is.object) && !hasScratch(was?.object)) return takenAsScratch(is, view);
+  react(event: ObjectEvent, view): Reaction[] {
+    const { was, is } = event;
+    if (is && hasScratch(is.object) && (!hasScratch(was?.object) || mayMakePods(event)))
+      return takenAsScratch(is, view);
     if (!was || !is || !isKind(is, '', 'PersistentVolume')) return [];
     const [before, after] = [was, is].map(({ object }) => claimRefOf(object));
     if (textAt(is.object, 'spec', 'persistentVolumeReclaimPolicy') !== 'Delete') return [];

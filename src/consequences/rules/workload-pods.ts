@@ -8,6 +8,7 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { heldBackIn } from './held-back.ts';
 import { claimsBeingDeleted } from './kept-by-pods.ts';
+import { afterPreemption } from './new-pods.ts';
 import { afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
@@ -31,14 +32,15 @@ export const workloadPods: ConsequenceRule = {
     'claims that are being deleted, or belong to a pod or Job, go when the pods are stopped or restarted, the Job is cleaned up, or a rollout that waited goes on',
   concerns: (change) =>
     mayEndStall(change) || (WORKLOADS.has(change.object.kind) && change.before !== null && mayEndPods(change)),
-  react: (event, view) => [...afterEnd(event, view), ...afterStall(event, view)],
+  react: (event, view) => [...afterEnd(event, view), ...afterStall(event, view), ...afterPreemption(event, view)],
 };
 
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was && is) return adoptedBy(is, view);
   if (!was || !WORKLOADS.has(was.object.kind)) return [];
   if (is && cleansUp(was, is)) return finishedJobs(was, view);
-  if (!endsPods(was, is)) return is ? oldReplicaSets(was, is, view) : [];
+  const old = is ? oldReplicaSets(was, is, view) : [];
+  if (!endsPods(was, is)) return old;
   const owned = podsOf(was, view).map((thing) => ({
     thing,
     through: `it is a pod of ${nameOf(was)}`,
@@ -48,7 +50,7 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   const leaving = leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }));
   // a Job that is made to end is then cleaned up
   const ended = is && isCleanedUp(is) ? finishedJobs(was, view) : [];
-  return [...owned, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
+  return [...owned, ...old, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
 }
 
 /** A new workload takes over the pods and ReplicaSets that it selects, if they have no owner. It ends those that it does not want. */
@@ -89,14 +91,16 @@ function cleansUp(was: Thing, is: Thing): boolean {
   });
 }
 
-/** A Deployment keeps ten by default. One that owns nothing is not looked at. */
+/** A Deployment keeps ten by default, and each rollout adds one. One that owns nothing is not looked at. */
 function oldReplicaSets(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   const [before = 0, after = 0] = [was, is].map(({ object }) => numberAt(object, 'spec', 'revisionHistoryLimit') ?? 10);
-  const through = `${nameOf(was)} keeps fewer old ReplicaSets, and what belongs to them goes along`;
-  const old = after < before ? view.ownedBy(was.object.metadata.uid) : [];
+  const through = `${nameOf(was)} keeps only ${after} old ReplicaSets, and what belongs to the others goes with them`;
+  const old = after < before || isRestarted(was, is) ? view.ownedBy(was.object.metadata.uid) : [];
   return old
-    .filter((one) => isKind(one, 'apps', 'ReplicaSet') && membersOf(one) === 0)
-    .map((thing) => ({ thing, through, may: true }));
+    .filter(
+      (one) => isKind(one, 'apps', 'ReplicaSet') && (membersOf(one) === 0 || (after === 0 && isRestarted(was, is))),
+    )
+    .map((thing) => ({ thing, through, ...(after < before ? { may: true } : { guess: true }) }));
 }
 
 function isCleanedUp({ object }: Thing): boolean {
@@ -111,15 +115,11 @@ function finishedJobs(one: Thing, view: ClusterView): Reaction[] {
   return jobs.map((thing) => ({ thing, through, may: true as const }));
 }
 
+/** A start counts too: its pods may preempt others. */
 function mayEndPods(change: Change): boolean {
-  const { before, after } = change;
-  const [from, to] = [before, after].map((one) => numberAt(one, 'spec', 'replicas'));
-  if (SELECTED.has(change.object.kind) && fieldOf(after, 'metadata', 'labels') !== undefined) return true;
-  const starts = from !== undefined && to !== undefined && to >= from;
-  return (
-    kubeWriteOf(change)?.verb === 'delete' ||
-    (fieldOf(after, 'spec') !== undefined && !(starts && fieldOf(after, 'spec', 'template') === undefined))
-  );
+  const { object, after } = change;
+  if (SELECTED.has(object.kind) && fieldOf(after, 'metadata', 'labels') !== undefined) return true;
+  return kubeWriteOf(change)?.verb === 'delete' || fieldOf(after, 'spec') !== undefined;
 }
 
 function endsPods(was: Thing, is: Thing | undefined): boolean {
