@@ -35,6 +35,8 @@ export interface PodFacts {
   readonly ended: boolean;
   /** It is being deleted. */
   readonly leaving?: true;
+  /** The node that it was given, while it is still Pending. */
+  readonly waitsOn?: string;
   readonly claims: readonly string[];
   /** Its controller: `StatefulSet kafka`. */
   readonly owner?: { readonly kind: string; readonly name: string; readonly uid: string };
@@ -87,6 +89,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     name,
     ended: ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase') ?? ''),
     ...(pod.metadata.deletionTimestamp !== undefined && { leaving: true as const }),
+    ...(textAt(pod, 'status', 'phase') === 'Pending' && definedOf({ waitsOn: textAt(pod, 'spec', 'nodeName') })),
     claims: [...claimsMountedBy(volumes), ...ephemeral],
     ...(controller && { owner: { kind: controller.kind, name: controller.name, uid: controller.uid } }),
   };

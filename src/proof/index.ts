@@ -24,12 +24,14 @@ import { isOfOnePod } from '../inventory/work-claims.ts';
 import { endangeredFindings } from './endangered.ts';
 import { diskOf, type Scratch } from './ground.ts';
 import { foreignDisks } from './foreign-disks.ts';
+import { idleMemberFindings } from './idle-members.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { restartedAmong, restartedFindings } from './restarted-deployers.ts';
 import { splitFindings } from './split-zones.ts';
+import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { vanishedFindings } from './volumes-before.ts';
@@ -180,25 +182,12 @@ async function claimsIn(
   const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
   const cloud = await disksOf([...new Set(ids)], world);
   const sources = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
-  const place = { namespace, claims, volumes: owned, sources, choices, now: targetTime(world) };
   const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
+  const lost = endpoint === 'cluster' ? (cluster?.lost ?? []) : [];
+  const place = { namespace, claims, volumes: owned, sources, choices, nodes, mounted, lost, now: targetTime(world) };
+  const left = { ...place, strays, disks: cloud, dumped: said.dumped, began, setAside, givenUp };
   const missing =
-    from === undefined
-      ? []
-      : await missingFindings(
-          {
-            ...place,
-            strays,
-            disks: cloud,
-            dumped: said.dumped,
-            since: from,
-            isSaid: since !== undefined,
-            began,
-            setAside,
-            givenUp,
-          },
-          world.cloud,
-        );
+    from === undefined ? [] : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud);
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
   const own = endpoint === 'cluster' ? before.filter((one) => one.namespace === namespace) : [];
   const stand = claimFindings({
@@ -206,8 +195,6 @@ async function claimsIn(
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
     zones: new Set(nodes.flatMap(({ zone }) => zone ?? [])),
     hasOldLabels: nodes.some(({ hasOldLabel }) => hasOldLabel),
-    nodes,
-    mounted,
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
@@ -220,7 +207,6 @@ async function claimsIn(
     ),
     successors: await successorsOf(disksUnder(entered, cloud), world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
-    lost: endpoint === 'cluster' ? (cluster?.lost ?? []) : [],
     dumped: dumpedDisksOf(namespace, said),
     paired: said.pairedIn(namespace, since),
     chosen: new Set(chosen.filter((one) => !said.isOfPrimary(one, choices[one] ?? ''))),
@@ -233,7 +219,8 @@ async function claimsIn(
   const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
-  return [...gone, ...missing, ...copied, ...splitFindings(namespace, pods, volumes, cloud), ...stand];
+  const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
+  return [...gone, ...missing, ...copied, ...stuck, ...idleMemberFindings(said.operated, place, from), ...stand];
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -22,6 +22,8 @@ export interface Resource extends Meant {
 export interface FromManifests {
   readonly meant: readonly Meant[];
   readonly databases: readonly Resource[];
+  /** The databases whose operator drctl knows. */
+  readonly operated: readonly KubeObject[];
   /** Whether a choice for `namespace/name` is about the primary of a database. A claim may have the same name. */
   readonly isOfPrimary: (key: string, choice: string) => boolean;
   readonly services: readonly Meant[];
@@ -69,6 +71,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
         keepsData: keepsData(one),
         makesClaims: makesClaims(one),
       })),
+    operated,
     isOfPrimary: (key, choice) => namesPrimary(key.slice(key.indexOf('/') + 1), choice, operated),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
     pods: objects.filter(({ kind, metadata }) => kind === 'Pod' && metadata.ownerReferences === undefined).map(meantBy),

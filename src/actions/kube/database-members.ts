@@ -1,10 +1,6 @@
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { emptyMembersText, siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
-import { commandLine } from '../../model/quote.ts';
+import { emptyMembersText, leaveOutLine, siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-
-/** A label that a person puts on a claim: it is of no member of its database. The claim and its volume stay. */
-export const LEFT_OUT = 'drctl/left-out';
 
 interface Misfit {
   readonly because: string;
@@ -108,11 +104,4 @@ function emptyAmongFirst(
       'if they are gone, keep only the members with data in its manifest, and add the others once it runs: --accept-definition --because "…"',
     ],
   };
-}
-
-/** It also takes away the labels by which the operator finds a claim. */
-function leaveOutLine(database: KubeObject, claims: readonly string[]): string {
-  const marks = claims.flatMap((claim) => Object.keys(operatorOf(database)?.marksOf(database, claim)?.labels ?? {}));
-  const where = ['kubectl', '-n', database.metadata.namespace ?? '', 'label', 'pvc', ...claims];
-  return commandLine([...where, `${LEFT_OUT}=true`, ...[...new Set(marks)].map((key) => `${key}-`)]);
 }

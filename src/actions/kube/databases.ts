@@ -1,11 +1,12 @@
 import { claimFactsOf, type ClaimFacts } from '../../inventory/claim.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
+import { LEFT_OUT } from '../../inventory/operators/members.ts';
 import type { Operator, Adoption } from '../../inventory/operators/operator.ts';
 import type { ClaimMarks } from '../../inventory/persistent-volume.ts';
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { showLine } from '../next.ts';
-import { LEFT_OUT, misfitOf } from './database-members.ts';
+import { misfitOf } from './database-members.ts';
 
 /** A database that its operator would not find its data for, and begin empty or with the wrong primary. */
 export interface Unready {

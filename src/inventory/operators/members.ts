@@ -1,3 +1,4 @@
+import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { operatorOf } from './index.ts';
 
@@ -47,4 +48,14 @@ export function madeEarlyText(database: KubeObject, renewed: readonly string[]):
   return ifMadeEarly !== undefined && renewed.some((claim) => marksOf?.(database, claim))
     ? `${database.kind} ${database.metadata.name} may have been made again. ${ifMadeEarly}`
     : undefined;
+}
+
+/** A label that a person puts on a claim: it is of no member of its database. The claim and its volume stay. */
+export const LEFT_OUT = 'drctl/left-out';
+
+/** The command that sets that label. It also takes away the labels by which the operator finds a claim. */
+export function leaveOutLine(database: KubeObject, claims: readonly string[]): string {
+  const marks = claims.flatMap((claim) => Object.keys(operatorOf(database)?.marksOf(database, claim)?.labels ?? {}));
+  const where = ['kubectl', '-n', database.metadata.namespace ?? '', 'label', 'pvc', ...claims];
+  return commandLine([...where, `${LEFT_OUT}=true`, ...[...new Set(marks)].map((key) => `${key}-`)]);
 }

@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import { AUTO_MODE_EBS } from '../../src/inventory/volume-handle.ts';
+import { AUTO_MODE_TAG } from '../../src/model/owner-tags.ts';
+import { claimObject, nodeObject, pvObject } from '../inventory/objects.ts';
+import { AFTER, BEFORE, claim, disk, look, readyPod, wrongIn } from './shop.ts';
+
+describe.each([
+  ['elasticsearch.k8s.elastic.co/v1', 'Elasticsearch', 'elasticsearch-data-db-es-b-0', 'elasticsearch-data-db-es-a-0'],
+  ['postgresql.cnpg.io/v1', 'Cluster', 'db-1', 'db-2'],
+  ['acid.zalan.do/v1', 'postgresql', 'pgdata-db-0', 'pgdata-db-1'],
+])('a database of %s runs beside an unused claim', (apiVersion, kind, used, idle) => {
+  it.each([
+    ['that came back', AFTER, {}, 1],
+    ['that a person has left out', AFTER, { 'drctl/left-out': 'true' }, 0],
+    ['that was there before', BEFORE, {}, 0],
+  ])('%s', async (_, createdAt, labels, count) => {
+    const other = claimObject({ name: idle, createdAt });
+    const pod = { ...readyPod('db-0'), spec: { volumes: [{ persistentVolumeClaim: { claimName: used } }] } };
+    const objects = [pod, claimObject({ name: used }), { ...other, metadata: { ...other.metadata, labels } }];
+    const files = [
+      { path: '/m/db.yaml', text: JSON.stringify({ apiVersion, kind, metadata: { name: 'db' }, spec: {} }) },
+    ];
+    const found = wrongIn(await look({ objects, files }, ['/m']));
+    expect(found.filter((one) => one.includes(`runs without claim ${idle}`))).toHaveLength(count);
+  });
+});
+
+const heldBy = (instance: string) => ({ attachments: [{ instance, state: 'attached' }] });
+
+it.each([
+  ['another node has', 'ebs.csi.aws.com', heldBy('i-0b'), /attached to i-0b \(node node-b\)/],
+  ['its own node has', AUTO_MODE_EBS, heldBy('i-0a'), /^$/],
+  ['lacks the tag of Auto Mode', AUTO_MODE_EBS, {}, /create-tags --resources vol-0/],
+  ['has that tag', AUTO_MODE_EBS, { tags: { [AUTO_MODE_TAG]: 'new' } }, /^$/],
+  ['needs no such tag', 'ebs.csi.aws.com', {}, /^$/],
+])('a pod waits for a disk that %s', async (_, driver, more, text) => {
+  const ready = readyPod('db-0');
+  const pod = { ...ready, spec: { ...(ready['spec'] as object), nodeName: 'node-a' }, status: { phase: 'Pending' } };
+  const volume = pvObject({ claim: 'shop/data-db-0', uid: 'new', phase: 'Bound', driver });
+  const found = await look({
+    objects: [claim, volume, pod, nodeObject(), nodeObject('node-b')],
+    volumes: [disk('vol-0', more)],
+  });
+  expect(
+    wrongIn(found)
+      .filter((one) => one.includes('waits on node'))
+      .join(),
+  ).toMatch(text);
+});
