@@ -320,3 +320,12 @@ test.each([
   });
   expect(emptyVolumes.react({ is }, view)).toHaveLength(count);
 });
+
+test.each([
+  ['owl', '--choose shop/data-owl-0='],
+  ['renamed', '--choose shop/NEW-CLAIM='],
+])('the advice for a resource called %s names a claim that its operator would use', (name, advice) => {
+  const view = new ClusterView({ now: NOW, things: [{ endpoint: 'cluster', object: released('data-owl-0') }] });
+  const object = make(`example.com/v1 Queue shop/${name}`, { spec: {} });
+  expect(emptyVolumes.react({ is: { endpoint: 'cluster', object } }, view)[0]?.through).toContain(advice);
+});

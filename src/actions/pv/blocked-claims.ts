@@ -116,6 +116,24 @@ export function blocked(
   };
 }
 
+/** A claim that names a volume never gets another one. To begin empty, it has to be made anew. */
+export function blockedByGivenUp(matches: readonly Match[]): Planned | undefined {
+  const stuck = matches.flatMap(({ own, live }) =>
+    !own && live?.volumeName && live.phase !== 'Bound' && !live.terminating ? live : [],
+  );
+  const [first] = stuck;
+  if (!first) return undefined;
+  const { namespace, name, phase, volumeName = '' } = first;
+  return {
+    effect: 'blocked',
+    because: `claim ${namespace}/${name} is given up, but it is ${phase} and still names ${volumeName}. So it gets no new volume`,
+    next: [
+      'if its manifest has a volumeName, take that out, and resume with --accept-definition --because "…"',
+      `delete it, so that it is made anew, empty: kubectl -n ${namespace} delete pvc ${stuck.map((one) => one.name).join(' ')}`,
+    ],
+  };
+}
+
 /** A plan shows no Changes of a step that is blocked, so it would not tell of the damage, nor of what mends it. */
 function onNewVolumesText(all: readonly Match[]): string | undefined {
   const count = all.filter(({ live, newer, setAside }) => live && (newer ?? setAside[0])).length;

@@ -1,4 +1,4 @@
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
 import { counted } from '../../model/counted.ts';
@@ -21,11 +21,16 @@ export function otherDriverText(
   found: readonly { readonly bare: Bare }[],
   classes: readonly ClassFacts[],
 ): string | undefined {
-  const here = new Set(classes.map(({ provisioner }) => provisioner).filter((one) => isEbs(one)));
-  if (here.size === 0 || here.has(IN_TREE_EBS)) return undefined;
+  const ofEbs = classes.filter(({ provisioner }) => isEbs(provisioner));
+  // its own class tells best: classes of a driver may be left after that has gone
+  const driversFor = ({ storageClass }: PvFacts): string[] => {
+    const own = ofEbs.filter(({ name }) => name === storageClass);
+    return [...new Set((own.length > 0 ? own : ofEbs).map(({ provisioner }) => provisioner))];
+  };
   const [first, ...more] = found
     .flatMap(({ bare: { dump } }) => (dump ? pvFactsOf(dump) : []))
-    .filter(({ driver = '' }) => isEbs(driver) && driver !== IN_TREE_EBS && !here.has(driver));
+    .filter(({ driver = '' }) => ofEbs.length > 0 && isEbs(driver) && driver !== IN_TREE_EBS)
+    .filter((pv) => driversFor(pv).every((one) => one !== pv.driver && one !== IN_TREE_EBS));
   if (!first) return undefined;
-  return `The manifests give ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} the driver ${first.driver ?? ''}, and the classes of this cluster use ${[...here].join(' and ')}. Unless the first one is installed too, no pod can use such a volume: change spec.csi.driver and the zone key in the manifests`;
+  return `The manifests give ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} the driver ${first.driver ?? ''}, and this cluster makes such volumes with ${driversFor(first).join(' and ')}. Unless the first one is installed too, no pod can use such a volume: change spec.csi.driver and the zone key in the manifests`;
 }

@@ -49,7 +49,7 @@ import {
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
-import { blocked, guardsOf } from './blocked-claims.ts';
+import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
 
@@ -233,6 +233,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const contested = all.filter((match) => guardsOf(match).some((guard) => !isOverridden(guard, situation)));
   if (contested.length > 0) return blocked(withUsers(contested, workloads), seen, situation, all);
   const unclear =
+    blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
     askPrimary(given.namespace, all, adopted) ??
     otherPrimary(given.namespace, all, adopted, seen.running);
@@ -302,7 +303,7 @@ function wrongChoice(namespace: string, unheard: readonly string[], { all }: See
     next: [
       `take that back: ${unheard.map((claim) => `--choose ${namespace}/${claim}=`).join(' ')}`,
       `say one of these claims: ${some.join(', ')}${all.length > some.length ? ` and ${all.length - some.length} more` : ''}`,
-      'for a disk without a PersistentVolume, add a manifest of its claim to the manifests',
+      'if the name is right, add a manifest of that claim, and resume with --accept-definition --because "…"',
     ],
   };
 }

@@ -71,6 +71,10 @@ function remedyOf(maker: Thing, volume: Thing): string {
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
   if (isUnnamed) return ': add a manifest of that claim, for pv/rebuild and pv/rebind';
   const [namespace, name] = ['namespace', 'name'].map((field) => textAt(volume.object, 'spec', 'claimRef', field));
+  const { apiVersion, kind, metadata } = maker.object;
+  // an operator names its claims after its resource, so the old name would be of no use to it
+  if (isCustom(apiVersion, kind) && !DEPLOYERS.has(kind) && kind !== 'Restore' && !hasStem(name ?? '', metadata.name))
+    return `: if it is of this ${kind} under an earlier name, give that name back, or add a manifest of the claim that its operator asks for now, and --choose ${namespace ?? ''}/NEW-CLAIM=${volume.object.metadata.name}`;
   const choice =
     name === undefined
       ? ''

@@ -103,3 +103,17 @@ it('of dumps without dates, the Bound one is offered first', async () => {
   const planned = await planWith([dumpOf('', { name: 'pv-a', phase: 'Released' }), dumpOf('')], []);
   expect(blockedBecause(planned)).toMatch(/if pv-b.*\nif pv-a/);
 });
+
+it.each([
+  ['gp3', true],
+  ['gone', false],
+])('a dump of class %s keeps a driver that only another class still names', async (storageClass, isWarned) => {
+  const classes = Object.entries({ gp3: 'ebs.csi.eks.amazonaws.com', old: EBS.driver }).map(([name, provisioner]) => ({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name },
+    provisioner,
+  }));
+  const planned = await planWith(dumpOf(OLDER, { ...EBS, storageClass }), classes);
+  expect(JSON.stringify(planned).includes('change spec.csi.driver')).toBe(isWarned);
+});

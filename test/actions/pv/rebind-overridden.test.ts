@@ -72,6 +72,13 @@ describe('pv/rebind and what a person overrides', () => {
     expect(await planIn(pvRebind, input, still, { overrides: await said(still) })).toMatchObject({ effect: 'blocked' });
   });
 
+  it.each(['Lost', 'Pending'])('a %s claim that is given up must go, since it names a volume', async (phase) => {
+    const still = { objects: [...around, claimObject({ phase, volumeName: 'gone' })], volumes: [] };
+    const overrides = await said(still);
+    expect(JSON.stringify(await planIn(pvRebind, input, still, { overrides }))).toContain('delete pvc data-kafka-0');
+    expect((await planIn(pvRebind, input, { ...still, objects: around }, { overrides })).effect).toBe('satisfied');
+  });
+
   it('a claim without any volume is given up: the others come back', async () => {
     const both = { namespace: 'shop', claims: ['data-kafka-0', 'data-kafka-1'] };
     const still: Still = { objects: [...around, pvObject()], volumes: [ec2Volume()] };
