@@ -21,6 +21,8 @@ export function idleMemberFindings(
           ({ phase, createdAt, labels }) =>
             phase === 'Bound' && isMadeAfter(createdAt, since) && labels[LEFT_OUT] !== 'true',
         )
+        // a replica has no data that its primary lacks
+        .filter(({ labels }) => !operatorOf(database)?.adoption?.role.some((key) => labels[key] === 'replica'))
         .flatMap(({ name }) => (mounted.has(name) ? [] : name));
       // another finding tells of a database that does not run at all
       if (idle.length === 0 || !own.some(({ name }) => mounted.has(name))) return [];

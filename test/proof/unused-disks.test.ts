@@ -12,6 +12,7 @@ describe.each([
   it.each([
     ['that came back', AFTER, {}, 1],
     ['that a person has left out', AFTER, { 'drctl/left-out': 'true' }, 0],
+    ['that is marked as a replica', AFTER, { 'cnpg.io/instanceRole': 'replica' }, kind === 'Cluster' ? 0 : 1],
     ['that was there before', BEFORE, {}, 0],
   ])('%s', async (_, createdAt, labels, count) => {
     const other = claimObject({ name: idle, createdAt });

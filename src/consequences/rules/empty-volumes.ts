@@ -71,15 +71,16 @@ function remedyOf(maker: Thing, volume: Thing): string {
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
   if (isUnnamed) return ': add a manifest of that claim, for pv/rebuild and pv/rebind';
   const [namespace, name] = ['namespace', 'name'].map((field) => textAt(volume.object, 'spec', 'claimRef', field));
-  const { apiVersion, kind, metadata } = maker.object;
-  // an operator names its claims after its resource, so the old name would be of no use to it
-  if (isCustom(apiVersion, kind) && !DEPLOYERS.has(kind) && kind !== 'Restore' && !hasStem(name ?? '', metadata.name))
-    return `: if it is of this ${kind} under an earlier name, give that name back, or add a manifest of the claim that its operator asks for now, and --choose ${namespace ?? ''}/NEW-CLAIM=${volume.object.metadata.name}`;
   const choice =
     name === undefined
       ? ''
       : `, which takes it with --choose ${namespace ?? ''}/${name}=${volume.object.metadata.name}`;
-  return `: put the claim back on that volume first (pv/rebind${choice})`;
+  const back = `put the claim back on that volume first (pv/rebind${choice})`;
+  const { apiVersion, kind, metadata } = maker.object;
+  if (!isCustom(apiVersion, kind) || DEPLOYERS.has(kind) || kind === 'Restore' || hasStem(name ?? '', metadata.name))
+    return `: ${back}`;
+  // an operator names its claims after its resource, so the old name would be of no use to it
+  return `. If this ${kind} was renamed, add a manifest of the claim that it asks for now, and --choose ${namespace ?? ''}/NEW-CLAIM=${volume.object.metadata.name}. Otherwise ${back}`;
 }
 
 /** A claim that goes with something else, whose disk is kept. Who deletes the claim itself knows that it is gone. */
