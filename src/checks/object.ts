@@ -47,11 +47,11 @@ export async function objectsOf(check: ObjectCheck, over: Over, world: ReadWorld
   };
 }
 
-/** By key; undefined where the check is not over items, or no item has been worked on: then all are judged. */
-function wantedOf(check: ObjectCheck, { objects }: Over): ReadonlyMap<string, ObjectRef> | undefined {
-  if (objects === undefined || objects.length === 0) return undefined;
+/** By key; undefined where the check is not over items, or the step has changed no object of its kind: then all are judged. */
+function wantedOf(check: ObjectCheck, { objects = [] }: Over): ReadonlyMap<string, ObjectRef> | undefined {
   const endpoint = check.at ?? 'cluster';
   const ofKind = objects.filter((ref) => ref.kind === check.objectKind && ref.endpoint === endpoint);
+  if (!objects.some(({ kind }) => kind === check.objectKind)) return undefined;
   const inNamespace = ofKind.filter((ref) => check.namespace === undefined || ref.namespace === check.namespace);
   return new Map(inNamespace.map((ref) => [objectKeyOf(ref), ref]));
 }

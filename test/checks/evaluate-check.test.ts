@@ -133,6 +133,16 @@ describe('objects', () => {
     expect(await evaluate(maps({ namespace: 'empty' }), expectation)).toMatchObject({ state: 'not-yet' });
   });
 
+  test.each(['PersistentVolume', 'StatefulSet'])(
+    'over items of a step that changed only a %s: all there are',
+    async (kind) => {
+      const after = (expectation: string) =>
+        evaluate(maps(), expectation, { over: 'items' }, { over: [ref('x', kind)] });
+      expect(await after('has(self.metadata.name)')).toMatchObject({ state: 'passed' });
+      expect(await after('self.metadata.name == "a"')).toMatchObject({ state: 'not-yet' });
+    },
+  );
+
   test('progress is a number that an expression gives', async () => {
     expect(
       await evaluate(maps({ name: 'c' }), 'self.data.ready == "yes"', { progress: 'int(self.data.lag)' }),
