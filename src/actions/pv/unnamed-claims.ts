@@ -48,7 +48,10 @@ export function unheardChoices(namespace: string, { all, databases, survey }: Na
 const CHOICES = 12;
 
 /** A database's operator makes its claims by itself: no manifest names them, but their volumes do. */
-export function waitingText({ volumes, strayed = [], cloud }: Survey, databases: readonly KubeObject[]): string {
+export function waitingText(
+  { volumes, strayed = [], cloud, claims }: Survey,
+  databases: readonly KubeObject[],
+): string {
   const tagged = new Map(cloud?.volumes.map((disk) => [disk.id, claimIn(disk)]));
   const waiting = [...volumes, ...strayed.filter(({ claim }) => !claim)].flatMap((pv) => {
     const { name, phase } = pv;
@@ -60,6 +63,9 @@ export function waitingText({ volumes, strayed = [], cloud }: Survey, databases:
   const names = [...new Set(waiting.map(({ claim }) => claim.name))];
   // a choice does not say how the disk was used
   const bare = [...new Set([...tagged.values()].flatMap((claim) => claim?.name ?? []))].toSorted();
+  const bound = claims.flatMap(({ name, phase }) => (phase === 'Bound' ? name : []));
+  if (names.length === 0 && databases.length === 0 && bound.length > 0 && bare.every((name) => bound.includes(name)))
+    return `these claims are Bound, and no manifest has them: ${someOf(bound)}. Save them among the manifests, and resume with --accept-definition: kubectl -n ${claims[0]?.namespace ?? ''} get pvc -o yaml`;
   if (names.length === 0 && bare.some((name) => isOfDatabase(name, databases)))
     return `the tags of disks name ${someOf(bare)}, and drctl cannot tell which disks the database had last. Say it for each claim: --choose NAMESPACE/CLAIM=VOLUME`;
   if (names.length === 0 && bare.length > 0) return `the tags of disks name ${someOf(bare)}: ${ADD_MANIFESTS}`;

@@ -358,3 +358,14 @@ it('a block that no earlier step is likely to end has a warning for the plan', a
     mind: expect.stringContaining('may not come back') as string,
   });
 });
+
+it('claims that are Bound and have no manifest are not called bare disks', async () => {
+  const objects = [...around, claimObject(), pvObject({ phase: 'Bound', uid: 'new-uid' })];
+  const files = [{ path: '/m/ns.yaml', text: JSON.stringify(namespaceObject()) }];
+  const planned = await planIn(
+    pvRebind,
+    { namespace: 'shop', manifests: '/m' },
+    { objects, files, volumes: [ec2Volume()] },
+  );
+  expect(blockedBecause(planned)).toContain('these claims are Bound, and no manifest has them: data-kafka-0');
+});
