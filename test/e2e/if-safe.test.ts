@@ -133,7 +133,13 @@ describe.skipIf(missing !== undefined)('a kubectl command that drctl prints', { 
     await laySet('chat');
     const label = 'kustomize.toolkit.fluxcd.io/name=apps kustomize.toolkit.fluxcd.io/namespace=flux-system';
     assertCode(await printed(`kubectl -n chat label sts db ${label}`), 0);
-    const done = await printed('kubectl -n chat delete sts db --cascade=orphan');
+    const command = 'kubectl -n chat delete sts db --cascade=orphan';
+    const refused = await printed(command);
+    assertCode(refused, 7);
+    expect(refused.stderr).toContain('again, with fewer members');
+    const keep = { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain' } } };
+    assertCode(await printed(`kubectl -n chat patch sts db -p '${JSON.stringify(keep)}'`), 0);
+    const done = await printed(command);
     assertCode(done, 0);
     expect(done.stderr).toContain('Kustomization flux-system/apps has deployed this');
   });

@@ -81,7 +81,9 @@ test('interrupted before a run was opened: exit 130, no run, nothing written', a
 });
 
 test('killed at once, with no chance to say anything, it resumes', async () => {
-  const { child, ended } = await inFlight(1_000);
+  const { child, ended } = await inFlight(4_000);
+  // the line is printed just before the request leaves
+  await sleep(1_000);
   child.kill('SIGKILL');
   await ended;
   await until('the request that was in flight', () => claimCreates().length === 1);

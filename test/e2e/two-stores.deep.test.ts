@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { assertCode, folder, isOwnLease, Place, type Ended } from './program.ts';
 import { documentOf } from './runs.ts';
 
-/** A write, and then a gate that nobody answers: the run stays unfinished. */
+/** A write, and then a gate that nobody answers: the run stays unfinished. No program goes by the labels of a class, so nothing else is asked. */
 const RUNBOOK = `
 apiVersion: drctl/v1
 kind: Runbook
@@ -15,22 +15,22 @@ testedOn: { kubernetes: ['1.36'] }
 parameters: { value: { type: string, default: one, description: what is written } }
 phases:
   - id: only
-    title: The namespace
+    title: The class
     needs: []
     steps:
       - id: first
         title: The first label
         uses: kube/patch
-        with: &namespace
-          apiVersion: v1
-          kind: Namespace
-          name: default
+        with:
+          apiVersion: storage.k8s.io/v1
+          kind: StorageClass
+          name: gp3
           patch: { metadata: { labels: { first: "\${{ params.value }}" } } }
       - id: second
         title: The second label
         uses: kube/patch
         gate: { confirm: true }
-        with: { apiVersion: v1, kind: Namespace, name: default, patch: { metadata: { labels: { second: "\${{ params.value }}" } } } }
+        with: { apiVersion: storage.k8s.io/v1, kind: StorageClass, name: gp3, patch: { metadata: { labels: { second: "\${{ params.value }}" } } } }
 `;
 
 let place: Place;
@@ -40,7 +40,7 @@ let theirs = '';
 beforeAll(async () => {
   place = await Place.open(undefined);
   file = join(folder(place.program, 'own'), 'labels.yaml');
-  writeFileSync(file, RUNBOOK.replace(' &namespace', ''));
+  writeFileSync(file, RUNBOOK);
 }, 60_000);
 
 beforeEach(async () => {
