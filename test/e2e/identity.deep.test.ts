@@ -35,16 +35,9 @@ test('another cluster between pause and resume: refused, nothing written, resuma
 });
 
 test('another cluster in the middle of a run: the next batch is refused', async () => {
-  await place.fault({ verb: 'create', resource: 'persistentvolumeclaims' }, { delayMs: 1_000 });
+  const slow = await place.fault({ verb: 'create', resource: 'persistentvolumeclaims' }, { delayMs: 1_000 });
   const child = place.start([...RUN, '--yes', '--progress', 'ndjson']);
-  const seen = new Promise<void>((resolve) => {
-    let text = '';
-    child.stderr?.on('data', (chunk: Buffer) => {
-      text += chunk.toString();
-      if (text.includes('PersistentVolumeClaim shop/data-ledger-0: create')) resolve();
-    });
-  });
-  await seen;
+  await place.untilMet(slow);
   await place.control.call('identity.change');
   const { exitCode } = await child;
   expect(exitCode).toBe(7);

@@ -18,11 +18,12 @@ const CLAIMS = { verb: 'create', resource: 'persistentvolumeclaims' };
 const DELAY = 12_000;
 
 /** A run in the middle of the rebind, slow enough to be met there: two programs must start meanwhile, also on a busy machine. */
-async function underWay() {
-  await place.fault({ ...CLAIMS, times: 1 }, { delayMs: DELAY });
+async function underWay(delayMs = DELAY) {
+  const slow = await place.fault({ ...CLAIMS, times: 1 }, { delayMs });
   // it may have to outlive a takeover, which waits forty seconds, and the whole recovery after that
   const first = await startUntil(place, [...RUN, '--yes'], 'rebind: PersistentVolume ', { timeout: 110_000 });
   const { run } = await statusOf(place);
+  await place.untilMet(slow);
   return { ...first, run };
 }
 
@@ -81,8 +82,7 @@ test.runIf(process.env['CI'] !== undefined)(
   'a takeover waits out what the first process has sent: it lands before anything is probed, and nothing is made twice',
   { timeout: 120_000 },
   async () => {
-    await place.fault({ ...CLAIMS, times: 1 }, { delayMs: 20_000 });
-    const { child, ended, run } = await underWay();
+    const { child, ended, run } = await underWay(20_000);
     child.kill('SIGSTOP');
     const taken = await place.run(['resume', run, '--yes', '--take-over', '--because', 'asleep', '--json'], {
       timeout: 90_000,

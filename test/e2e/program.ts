@@ -208,6 +208,12 @@ export class Place {
     return this.control.call('faults.add', { match: { client: 'drctl/', ...match }, action });
   }
 
+  /** Waits until a request has met that fault. Only the server knows that a request has arrived: no line and no pause says so. */
+  async untilMet(fault: string): Promise<void> {
+    const isMet = async () => (await this.control.call('faults.list')).some(({ id, used }) => id === fault && used > 0);
+    await until(`a request to meet ${fault}`, isMet);
+  }
+
   /** The sandbox ends with its process; the directory goes with it. */
   async close(): Promise<void> {
     this.control.close();

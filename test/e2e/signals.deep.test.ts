@@ -19,8 +19,10 @@ const CLAIMS = { verb: 'create', resource: 'persistentvolumeclaims' };
 
 /** A run with its first claim on the way to an API that takes its time. */
 async function inFlight(delayMs: number, options: RunOptions = {}) {
-  await place.fault({ ...CLAIMS, times: 1 }, { delayMs });
-  return startUntil(place, [...RUN, '--yes'], 'PersistentVolumeClaim shop/data-ledger-0: create', options);
+  const slow = await place.fault({ ...CLAIMS, times: 1 }, { delayMs });
+  const run = await startUntil(place, [...RUN, '--yes'], 'PersistentVolumeClaim shop/data-ledger-0: create', options);
+  await place.untilMet(slow);
+  return run;
 }
 
 function claimCreates(): number[] {
@@ -82,8 +84,6 @@ test('interrupted before a run was opened: exit 130, no run, nothing written', a
 
 test('killed at once, with no chance to say anything, it resumes', async () => {
   const { child, ended } = await inFlight(4_000);
-  // the line is printed just before the request leaves
-  await sleep(1_000);
   child.kill('SIGKILL');
   await ended;
   await until('the request that was in flight', () => claimCreates().length === 1);

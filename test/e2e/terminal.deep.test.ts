@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { assertCode, ended, oldNode, Place, until, type Child, type Ended } from './program.ts';
 import { documentOf, RUN, statusOf } from './runs.ts';
@@ -45,15 +44,6 @@ describe.runIf(hasScript)('on a terminal', () => {
     type(keys: string): void {
       this.child.stdin?.write(keys);
     }
-  }
-
-  /** The volume is ready for its claim; the claim, which the log shows only when it is answered, has been sent. */
-  async function claimOnItsWay(): Promise<void> {
-    await until('a claim on its way', () => {
-      const last = place.writes().at(-1);
-      return last?.verb === 'patch' && last.path.includes('/persistentvolumes/') && last.client.endsWith('/rebind');
-    });
-    await sleep(200);
   }
 
   const PLAIN = ['run', 'namespace-deleted', '--target', 'sandbox'];
@@ -165,9 +155,12 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('a terminal that is closed in the middle of the work pauses the run after what is in flight', async () => {
-    await place.fault({ verb: 'create', resource: 'persistentvolumeclaims', times: 1 }, { delayMs: 1_000 });
+    const slow = await place.fault(
+      { verb: 'create', resource: 'persistentvolumeclaims', times: 1 },
+      { delayMs: 1_000 },
+    );
     const terminal = new Terminal([...PLAIN, '--yes']);
-    await claimOnItsWay();
+    await place.untilMet(slow);
     terminal.child.kill('SIGKILL');
     await terminal.ended;
     await until('the run to be paused', async () => (await statusOf(place)).outcome === 'paused');
@@ -178,9 +171,12 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('Ctrl-C on the terminal counts once', async () => {
-    await place.fault({ verb: 'create', resource: 'persistentvolumeclaims', times: 1 }, { delayMs: 1_500 });
+    const slow = await place.fault(
+      { verb: 'create', resource: 'persistentvolumeclaims', times: 1 },
+      { delayMs: 3_000 },
+    );
     const terminal = new Terminal([...PLAIN, '--yes'], oldNode ?? process.execPath);
-    await claimOnItsWay();
+    await place.untilMet(slow);
     terminal.type('\x03');
     const { code, stdout } = await terminal.ended;
     expect(code).toBe(4);
@@ -196,7 +192,7 @@ describe.runIf(hasScript)('on a terminal', () => {
       const terminal = new Terminal([...PLAIN, '--yes']);
       await until('a first write', () => place.writes().length > 0);
       const hanging = await place.fault({}, { delayMs: 600_000 });
-      await sleep(1_000);
+      await place.untilMet(hanging);
       terminal.type('\x03');
       await terminal.sees(/Press it again/);
       terminal.type('\x03');
