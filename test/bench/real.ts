@@ -8,7 +8,7 @@ import { keepSection } from './page.ts';
 import { median, percent, times, type Row } from './measure.ts';
 import { paceOf, untilCalm } from './real/audit.ts';
 import { drctl, kubectl, raw, type Ran } from './real/competitors.ts';
-import { layVolumes } from './real/volumes.ts';
+import { firstClaim, layVolumes } from './real/volumes.ts';
 import { tableOf } from './table.ts';
 
 const CONCURRENCIES = [8, 16, 32, 64] as const;
@@ -27,15 +27,16 @@ interface Round {
   readonly xargs: number;
 }
 
-/** `node test/bench/real.ts [--write] [--rounds N] [few|many|pace]`: on a real control plane, one of its own for each round. */
+/** `node test/bench/real.ts [--write] [--rounds N] [few|many|whole|pace]`: on a real control plane, one of its own for each round. */
 const words = process.argv.slice(2);
-const rounds = words.includes('--rounds') ? Number(words[words.indexOf('--rounds') + 1]) : 2;
+const rounds = words.includes('--rounds') ? Number(words[words.indexOf('--rounds') + 1]) : 3;
 const wanted = (name: string): boolean =>
-  !['few', 'many', 'pace'].some((one) => words.includes(one)) || words.includes(name);
+  !['few', 'many', 'whole', 'pace'].some((one) => words.includes(one)) || words.includes(name);
 
 const rows: Row[] = [];
 if (wanted('few')) rows.push(...(await few(2_000)));
-if (wanted('many')) rows.push(...(await many(10_000)));
+if (wanted('many')) rows.push(await many(10_000));
+if (wanted('whole')) rows.push(...(await whole(10_000)));
 if (wanted('pace')) rows.push(...(await pace(60)));
 const section = sectionOf(rows);
 process.stdout.write(`${section}\n`);
@@ -110,28 +111,52 @@ async function oneRound(cluster: ClusterAccess, api: Client, count: number, roun
   return { own, raw: raws, loop, xargs };
 }
 
-/** Ten thousand, retained and rebound; the raw client on as many of its own. */
-async function many(count: number): Promise<Row[]> {
-  const { retained, rebound, of } = await onCluster(RAISED, async (cluster, api) => {
-    const own = await laid(cluster, api, 'own', count, 'Delete');
-    const kept = await drctl(cluster, own, 'pv/retain');
-    await untilCalm(join(cluster.directory, 'audit.jsonl'));
-    const bound = await drctl(cluster, own, 'pv/rebind');
-    return { retained: kept, rebound: bound, of: await raw(cluster, await laid(cluster, api, 'raw', count), BEST) };
-  });
-  const reached = paceOf(rebound.patches) / of;
-  return [
-    {
-      what: `\`pv/rebind\` of ${count} volumes, the patches`,
-      against: `raw HTTP, ${BEST} in flight`,
-      found: percent(reached),
-      aim: '80 %',
-      met: reached >= 0.8,
-      detail: `${Math.round(paceOf(rebound.patches))}/s against ${Math.round(of)}/s; one round. Then ${restOf([rebound])}`,
+/**
+ * The patches alone. Each turn gets a new control plane with the same volumes, since a fuller one is slower.
+ * The order turns round by round.
+ */
+async function many(count: number): Promise<Row> {
+  const own: number[] = [];
+  const raws: number[] = [];
+  const turns = [
+    async (cluster: ClusterAccess, api: Client) => {
+      const volumes = await laid(cluster, api, 'own', count);
+      const { patches } = await drctl(cluster, volumes, 'pv/rebind', firstClaim(api, volumes));
+      if (patches.count !== count) throw new Error(`drctl patched ${patches.count} of ${count}`);
+      own.push(paceOf(patches));
     },
-    memoryRow(`\`pv/rebind\` of ${count} volumes`, [rebound]),
-    memoryRow(`\`pv/retain\` of ${count} volumes (${Math.round(paceOf(retained.patches))} patches/s)`, [retained]),
+    async (cluster: ClusterAccess, api: Client) => {
+      raws.push(await raw(cluster, await laid(cluster, api, 'own', count), BEST));
+    },
   ];
+  const said = (): string => own.map((one, at) => `${one.toFixed(0)}/s against ${raws[at]?.toFixed(0)}/s`).join(', ');
+  for (let round = 0; round < rounds; round += 1) {
+    for (const turn of round % 2 === 0 ? turns : turns.toReversed()) await onCluster(RAISED, turn);
+    process.stderr.write(`${round + 1} of ${rounds} rounds: ${said()}\n`);
+  }
+  const reached = median(own.map((one, at) => one / (raws[at] ?? Number.NaN)));
+  return {
+    what: `\`pv/rebind\` of ${count} volumes, the patches`,
+    against: `raw HTTP, ${BEST} in flight`,
+    found: percent(reached),
+    aim: '80 %',
+    met: reached >= 0.8,
+    detail: `by round: ${said()}`,
+  };
+}
+
+/** Retained and rebound, to the end of the last look. */
+async function whole(count: number): Promise<Row[]> {
+  return onCluster(RAISED, async (cluster, api) => {
+    const own = await laid(cluster, api, 'own', count, 'Delete');
+    const retained = await drctl(cluster, own, 'pv/retain');
+    await untilCalm(join(cluster.directory, 'audit.jsonl'));
+    const rebound = await drctl(cluster, own, 'pv/rebind');
+    return [
+      { ...memoryRow(`\`pv/rebind\` of ${count} volumes`, [rebound]), detail: `resident set; ${restOf([rebound])}` },
+      memoryRow(`\`pv/retain\` of ${count} volumes (${Math.round(paceOf(retained.patches))} patches/s)`, [retained]),
+    ];
+  });
 }
 
 /** What a cluster of a controller manager with its own default limit does: nothing of drctl's. */

@@ -10,6 +10,7 @@ import { namesOf, type Laid } from './volumes.ts';
 const DRCTL = pathOf('../../../bin/run.js');
 const MEMORY = pathOf('../peak-memory.js');
 const RAW = pathOf('../raw-client.ts');
+const PAUSED = 4;
 
 export interface Ran {
   /** As the API server saw them. */
@@ -20,8 +21,13 @@ export interface Ran {
   readonly megabytes: number;
 }
 
-/** `drctl run` of one step over a set, as a process of its own with a state of its own. */
-export async function drctl(cluster: ClusterAccess, laid: Laid, action: 'pv/rebind' | 'pv/retain'): Promise<Ran> {
+/** `drctl run` of one step over a set, as a process of its own with a state of its own. `enough` pauses it, as Ctrl-C does. */
+export async function drctl(
+  cluster: ClusterAccess,
+  laid: Laid,
+  action: 'pv/rebind' | 'pv/retain',
+  enough?: Promise<void>,
+): Promise<Ran> {
   const dir = mkdtempSync(join(tmpdir(), 'drctl-bench-'));
   try {
     const config = join(dir, 'drctl.yaml');
@@ -48,7 +54,7 @@ export async function drctl(cluster: ClusterAccess, laid: Laid, action: 'pv/rebi
       '--progress',
       'none',
     ];
-    await run(process.execPath, ['--import', MEMORY, DRCTL, ...args], { DRCTL_BENCH_MEMORY: memory });
+    await run(process.execPath, ['--import', MEMORY, DRCTL, ...args], { env: { DRCTL_BENCH_MEMORY: memory }, enough });
     const ended = Date.now();
     const audit = join(cluster.directory, 'audit.jsonl');
     const seen = { agent: 'drctl/', since: began };
@@ -83,7 +89,7 @@ export async function kubectl(cluster: ClusterAccess, laid: Laid, side: number):
       ? `while read -r name; do ${command} "$name" --type=json -p '${patch}' >/dev/null || exit 1; done`
       : `xargs -P ${side} -I NAME ${command} NAME --type=json -p '${patch}' >/dev/null`;
   const began = performance.now();
-  await run('sh', ['-c', script], {}, `${namesOf(laid).join('\n')}\n`);
+  await run('sh', ['-c', script], { input: `${namesOf(laid).join('\n')}\n` });
   return (laid.count / (performance.now() - began)) * 1_000;
 }
 
@@ -110,19 +116,19 @@ function pathOf(name: string): string {
 function run(
   file: string,
   args: readonly string[],
-  env: Readonly<Record<string, string>> = {},
-  input = '',
+  { env, input, enough }: { env?: Record<string, string>; input?: string; enough?: Promise<void> | undefined } = {},
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(file, args, {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', NO_COLOR: '1', ...env },
     });
+    enough?.then(() => child.kill('SIGINT'), reject);
     let out = '';
     child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
     child.on('error', reject);
     child.on('close', (code) =>
-      code === 0
+      code === (child.killed ? PAUSED : 0)
         ? resolve()
         : reject(new Error(`${file} ${args.slice(0, 4).join(' ')} ended with ${code}: ${out.slice(0, 2_000)}`)),
     );

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import type { Client } from '../../cluster/client.ts';
 
@@ -33,6 +34,12 @@ export async function layVolumes(api: Client, laid: Laid, policy: 'Retain' | 'De
       }),
     ),
   );
+}
+
+/** Resolves when the first claim of the set is there. */
+export async function firstClaim(api: Client, { set }: Laid): Promise<void> {
+  const path = `/api/v1/namespaces/${set}/persistentvolumeclaims/data-kafka-0`;
+  while ((await api.request('GET', path)).status !== 200) await sleep(1_000);
 }
 
 export function namesOf({ set, count }: Laid): string[] {
