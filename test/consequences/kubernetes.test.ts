@@ -277,7 +277,7 @@ describe('a Released volume with policy Delete whose driver does not know it', (
 });
 
 describe('a claim that belongs to a pod', () => {
-  const node = make('v1 Node one');
+  const node = make('v1 Node one', { labels: { buffer: 'yes' } });
   const deployment = make('apps/v1 Deployment shop/web', { spec: { replicas: 3 } });
   const replicas = make('apps/v1 ReplicaSet shop/web-1', { owners: [deployment] });
   const pod = make('v1 Pod shop/web-1-x', { owners: [replicas], spec: { nodeName: 'one' } });
@@ -296,6 +296,15 @@ describe('a claim that belongs to a pod', () => {
     const labelled = { metadata: { labels: { buffer: 'no' } } };
     expect(after(world, patching(node, labelled))).toEqual(lost);
     expect(after(world, patching(node, { metadata: { annotations: { a: 'b' } } }))).toEqual([]);
+  });
+
+  test('is only asked about when the node gets a new label, unless a taint comes with it', () => {
+    const metadata = { labels: { team: 'storage' } };
+    const asked = after(world, patching(node, { metadata }));
+    expect(asked).toContain('PersistentVolumeClaim shop/uploads: unknown, maybe');
+    expect(asked).not.toEqual(lost);
+    const taints = [{ key: 'maintenance', effect: 'NoExecute' }];
+    expect(after(world, patching(node, { metadata, spec: { taints } }))).toEqual(lost);
   });
 
   test('goes when an autoscaler takes the pod away', () => {

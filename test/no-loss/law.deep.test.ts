@@ -10,7 +10,7 @@ import { HARMLESS } from './wishes/everyday.ts';
  * DRCTL_NO_LOSS_WITHOUT names a consequence rule to do without: then the law must fail.
  */
 const wanted = process.env['DRCTL_NO_LOSS'];
-const worlds = Number(wanted ?? 80);
+const worlds = Number(wanted ?? CANONICAL.length + 30);
 
 describe('the law of no loss', () => {
   /** Risky requests as they are meant; `crippled` are the same ones through a drctl that lacks the rule against them. */

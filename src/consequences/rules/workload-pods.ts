@@ -50,7 +50,14 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   const leaving = leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }));
   // a Job that is made to end is then cleaned up
   const ended = is && isCleanedUp(is) ? finishedJobs(was, view) : [];
-  return [...owned, ...old, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
+  const all = [...owned, ...old, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
+  return is && onlyAddsLabels(was, is) ? all.map((one) => ({ ...one, guess: true })) : all;
+}
+
+/** A new label ends pods only where a selector excludes it (`NotIn`, `DoesNotExist`). That is rare, so a person is asked. */
+function onlyAddsLabels(was: Thing, is: Thing): boolean {
+  const areKept = Object.entries(labelsOf(was)).every(([key, value]) => labelsOf(is)[key] === value);
+  return areKept && isDeepStrictEqual(was.object['spec'], is.object['spec']);
 }
 
 /** A new workload takes over the pods and ReplicaSets that it selects, if they have no owner. It ends those that it does not want. */
