@@ -26,6 +26,17 @@ export const DRIVER_MAY_USE = { 'ebs.csi.aws.com/cluster': 'true' } as const;
 /** EKS Auto Mode may attach only disks on which this tag names its cluster (fact 81). */
 export const AUTO_MODE_TAG = 'eks:eks-cluster-name';
 
+/** Whether that tag is missing, or names one of the `lost` clusters. drctl does not know what EKS calls the present one. */
+export function lacksAutoModeTag(tags: Readonly<Record<string, string>>, lost: readonly string[] = []): boolean {
+  const named = tags[AUTO_MODE_TAG];
+  return named === undefined || lost.includes(named);
+}
+
+/** The command that sets that tag. A person fills in the name of the cluster. */
+export function autoModeCommand(disks: readonly string[]): string {
+  return `aws ec2 create-tags --resources ${disks.join(' ')} --tags Key=${AUTO_MODE_TAG},Value=CLUSTER`;
+}
+
 /** Whether a step of this target has set the do-not-delete tag. Its value is `target/step`. */
 export function isHeldBy(target: string, tags: Readonly<Record<string, string>>): boolean {
   return tags[HOLD_TAG]?.startsWith(`${target}/`) === true;

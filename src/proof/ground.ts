@@ -28,10 +28,6 @@ export interface Ground {
   readonly volumes: readonly PvFacts[];
   /** Absent: the target names no AWS endpoint. */
   readonly cloud?: readonly CloudVolume[];
-  /** Zones in which the cluster has nodes. */
-  readonly zones: ReadonlySet<string>;
-  /** Nodes still have the label by which zones were named before. */
-  readonly hasOldLabels: boolean;
   readonly nodes: readonly NodeFacts[];
   /** RFC 3339: when the disaster began. */
   readonly since?: string;
@@ -77,33 +73,11 @@ export interface Ground {
 }
 
 /** The same by key: ten thousand claims are looked at in one pass. */
-export interface Indexed extends Pick<
-  Ground,
-  | 'namespace'
-  | 'since'
-  | 'began'
-  | 'now'
-  | 'mounted'
-  | 'files'
-  | 'backups'
-  | 'bare'
-  | 'copies'
-  | 'sources'
-  | 'snapshots'
-  | 'byHand'
-  | 'successors'
-  | 'foreign'
-  | 'lost'
-  | 'dumped'
-  | 'paired'
-  | 'chosen'
-  | 'choices'
-  | 'givenUp'
-  | 'before'
-  | 'zones'
-  | 'hasOldLabels'
-  | 'nodes'
-> {
+export interface Indexed extends Omit<Ground, 'claims' | 'volumes' | 'cloud' | 'scratch'> {
+  /** Zones in which the cluster has nodes. */
+  readonly zones: ReadonlySet<string>;
+  /** Nodes still have the label by which zones were named before. */
+  readonly hasOldLabels: boolean;
   readonly pvs: ReadonlyMap<string, PvFacts>;
   readonly disks?: ReadonlyMap<string, CloudVolume>;
   /** Old volumes of the namespace that were in use until the disaster, by the claim that they wait for. */
@@ -132,6 +106,8 @@ export function indexOf({ volumes, cloud, namespace, scratch, ...rest }: Ground)
   return {
     namespace,
     ...when,
+    zones: new Set(rest.nodes.flatMap(({ zone }) => zone ?? [])),
+    hasOldLabels: rest.nodes.some(({ hasOldLabel }) => hasOldLabel),
     unused: Map.groupBy(unused, ({ name }) => endOf(name)),
     pvs: new Map(volumes.map((pv) => [pv.name, pv])),
     waiting: new Map(waiting.map((pv) => [pv.claim?.name ?? '', pv])),

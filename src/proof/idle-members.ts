@@ -1,14 +1,18 @@
+import type { ClaimFacts } from '../inventory/claim.ts';
+import { numberAt } from '../inventory/fields.ts';
 import { isMadeAfter } from '../inventory/lately.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { leaveOutLine, LEFT_OUT } from '../inventory/operators/members.ts';
+import type { PodFacts } from '../inventory/workloads.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import type { Ground } from './ground.ts';
 
-/** Claims that came back for a database which runs on other claims. Its operator takes only those for which the resource has a member. */
+/** Databases that run, but without some of their members, or without claims that came back for them. */
 export function idleMemberFindings(
   databases: readonly KubeObject[],
   { namespace, claims, mounted }: Pick<Ground, 'namespace' | 'claims' | 'mounted'>,
+  pods: readonly PodFacts[],
   since: string | undefined,
 ): Finding[] {
   return databases
@@ -16,17 +20,37 @@ export function idleMemberFindings(
     .flatMap((one): Finding[] => {
       const database = { ...one, metadata: { ...one.metadata, namespace } };
       const own = claims.filter(({ name }) => operatorOf(database)?.marksOf(database, name));
-      const idle = own
-        .filter(
-          ({ phase, createdAt, labels }) =>
-            phase === 'Bound' && isMadeAfter(createdAt, since) && labels[LEFT_OUT] !== 'true',
-        )
-        // a replica has no data that its primary lacks
-        .filter(({ labels }) => !operatorOf(database)?.adoption?.role.some((key) => labels[key] === 'replica'))
-        .flatMap(({ name }) => (mounted.has(name) ? [] : name));
       // another finding tells of a database that does not run at all
-      if (idle.length === 0 || !own.some(({ name }) => mounted.has(name))) return [];
-      const text = `${one.kind} ${namespace}/${one.metadata.name} runs without claim ${idle.join(', ')}. It may lack that data: give it a member for each claim. If that data is not needed: ${leaveOutLine(database, idle)}`;
-      return [{ state: 'unseen', text, mayCome: true, look: `kubectl describe pvc -n ${namespace} ${idle.join(' ')}` }];
+      if (!own.some(({ name }) => mounted.has(name))) return [];
+      const back = own.filter(({ phase, createdAt }) => phase === 'Bound' && isMadeAfter(createdAt, since));
+      const unused = back.filter(({ name }) => !mounted.has(name));
+      return [...unusedClaims(database, unused), ...missingMembers(database, own, pods)];
     });
+}
+
+/** An operator takes only those claims for which the resource has a member. */
+function unusedClaims(database: KubeObject, unused: readonly ClaimFacts[]): Finding[] {
+  const { namespace = '', name } = database.metadata;
+  const idle = unused
+    .filter(({ labels }) => labels[LEFT_OUT] !== 'true')
+    // a replica has no data that its primary lacks
+    .filter(({ labels }) => !operatorOf(database)?.adoption?.role.some((key) => labels[key] === 'replica'))
+    .map((claim) => claim.name);
+  if (idle.length === 0) return [];
+  const text = `${database.kind} ${namespace}/${name} runs without claim ${idle.join(', ')}. It may lack that data: give it a member for each claim. If that data is not needed: ${leaveOutLine(database, idle)}`;
+  return [{ state: 'unseen', text, mayCome: true, look: `kubectl describe pvc -n ${namespace} ${idle.join(' ')}` }];
+}
+
+/** No StatefulSet counts the pods of such a database. A Job that still fills a claim is no member yet. */
+function missingMembers(database: KubeObject, own: readonly ClaimFacts[], pods: readonly PodFacts[]): Finding[] {
+  const { adoption, resource = '' } = operatorOf(database) ?? {};
+  if (!adoption) return [];
+  const members = new Set(own.map((claim) => adoption.memberOf(claim.name)));
+  const running = pods.filter((pod) => members.has(pod.name)).length;
+  const wanted = numberAt(database, 'spec', adoption.count) ?? 0;
+  if (running >= wanted) return [];
+  const { namespace = '', name } = database.metadata;
+  const [group = ''] = database.apiVersion.split('/');
+  const text = `${database.kind} ${namespace}/${name} has pods for ${running} of the ${wanted} ${adoption.count} in its manifest`;
+  return [{ state: 'bad', text, mayCome: true, look: `kubectl describe ${resource}.${group} -n ${namespace} ${name}` }];
 }

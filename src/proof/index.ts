@@ -193,8 +193,6 @@ async function claimsIn(
   const stand = claimFindings({
     ...place,
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
-    zones: new Set(nodes.flatMap(({ zone }) => zone ?? [])),
-    hasOldLabels: nodes.some(({ hasOldLabel }) => hasOldLabel),
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
@@ -220,7 +218,7 @@ async function claimsIn(
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
-  return [...gone, ...missing, ...copied, ...stuck, ...idleMemberFindings(said.operated, place, from), ...stand];
+  return [...gone, ...missing, ...copied, ...stuck, ...idleMemberFindings(said.operated, place, pods, from), ...stand];
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

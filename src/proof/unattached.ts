@@ -1,6 +1,6 @@
 import { AUTO_MODE_EBS } from '../inventory/volume-handle.ts';
 import type { PodFacts } from '../inventory/workloads.ts';
-import { AUTO_MODE_TAG } from '../model/owner-tags.ts';
+import { autoModeCommand, lacksAutoModeTag } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { diskOf, type Ground } from './ground.ts';
@@ -40,8 +40,7 @@ function heldText({ attachments }: CloudVolume, { nodes }: Place): string | unde
 
 /** Fact 81. */
 function tagText({ id, tags }: CloudVolume, { lost }: Place): string | undefined {
-  const named = tags[AUTO_MODE_TAG];
-  return named === undefined || lost.includes(named)
-    ? `lacks the tag of this cluster, which EKS Auto Mode needs: aws ec2 create-tags --resources ${id} --tags Key=${AUTO_MODE_TAG},Value=CLUSTER`
+  return lacksAutoModeTag(tags, lost)
+    ? `lacks the tag of this cluster, which EKS Auto Mode needs: ${autoModeCommand([id])}`
     : undefined;
 }

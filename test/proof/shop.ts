@@ -42,8 +42,15 @@ export const WELL: Still = {
   volumes: [disk('vol-0')],
 };
 
-export function look(still: Still, manifests: readonly string[] = []): Promise<readonly Finding[]> {
-  return prove({ places: [{ endpoint: 'cluster', namespace: 'shop' }], manifests, since: SINCE }, stillWorld(still));
+export function look(
+  still: Still,
+  manifests: readonly string[] = [],
+  more: Partial<Parameters<typeof prove>[0]> = {},
+): Promise<readonly Finding[]> {
+  return prove(
+    { places: [{ endpoint: 'cluster', namespace: 'shop' }], manifests, since: SINCE, ...more },
+    stillWorld(still),
+  );
 }
 
 export function tagsOf(name: string) {

@@ -26,6 +26,30 @@ describe.each([
   });
 });
 
+it.each([
+  ['only its primary', ['db-1'], /has pods for 1 of the 2 instances/],
+  ['its primary, and a Job that fills the replica', ['db-1', 'db-2-join-x7'], /has pods for 1 of the 2 instances/],
+  ['both', ['db-1', 'db-2'], /^$/],
+])('a database of two instances runs %s', async (_, names, text) => {
+  const pods = names.map((name) => ({
+    ...readyPod(name),
+    spec: { volumes: [{ persistentVolumeClaim: { claimName: name.slice(0, 4) } }] },
+  }));
+  const objects = [...pods, ...['db-1', 'db-1-wal', 'db-2'].map((name) => claimObject({ name }))];
+  const cluster = {
+    apiVersion: 'postgresql.cnpg.io/v1',
+    kind: 'Cluster',
+    metadata: { name: 'db' },
+    spec: { instances: 2 },
+  };
+  const found = await look({ objects, files: [{ path: '/m/db.yaml', text: JSON.stringify(cluster) }] }, ['/m']);
+  expect(
+    wrongIn(found)
+      .filter((one) => one.includes('instances'))
+      .join(),
+  ).toMatch(text);
+});
+
 const heldBy = (instance: string) => ({ attachments: [{ instance, state: 'attached' }] });
 
 it.each([

@@ -9,6 +9,7 @@ import { cloudNativePgFolder } from '../cluster/gitops/programs.ts';
 import { Stage, whyNot } from '../cluster/gitops/stage.ts';
 import { applyObjects, type KubeObject } from '../cluster/rights.ts';
 import { assertCode } from '../e2e/program.ts';
+import { documentOf } from '../e2e/runs.ts';
 import { approveAll } from './world/approving.ts';
 import { Ec2Cloud } from './world/ec2-cloud.ts';
 
@@ -129,7 +130,12 @@ describe.skipIf(not !== undefined)(`the real CloudNativePG${not === undefined ? 
 
     const manifests = write('exported', [namespace('pg'), cluster('pg'), ...exported]);
     const params = ['namespace=pg', `manifests=${manifests}`].flatMap((one) => ['--param', one]);
-    assertCode(await approveAll(stage, ['run', 'namespace-deleted', '--target', 'real', ...params, '--json']), 0);
+    const until = /has pods for 1 of the 3 instances/;
+    const short = await approveAll(stage, ['run', 'namespace-deleted', '--target', 'real', ...params, '--json'], {
+      until,
+    });
+    assertCode(short, 4);
+    expect(short.stdout).toMatch(until);
     expect(await chosenPrimary('pg')).toBe(PRIMARY);
     await soon('the operator to take its claims over', owned);
     expect((await claims('pg')).map(({ metadata, spec }) => [metadata.name, spec.volumeName])).toEqual(
@@ -139,6 +145,8 @@ describe.skipIf(not !== undefined)(`the real CloudNativePG${not === undefined ? 
       (await stage.client.expect<{ items: KubeObject[] }>('GET', '/api/v1/namespaces/pg/pods')).items;
     await soon('the operator to start the primary', async () => (await pods()).length > 0);
     expect((await pods()).map(({ metadata }) => metadata.name)).toEqual([PRIMARY]);
+    await applyObjects(stage.client, [replica('orders-2'), replica('orders-3')]);
+    assertCode(await stage.run(['resume', documentOf(short).run, '--yes', '--json']), 0);
   });
 
   test('without the mark of the primary the operator takes the last member: drctl does not make such a database', async () => {
@@ -164,6 +172,13 @@ describe.skipIf(not !== undefined)(`the real CloudNativePG${not === undefined ? 
 });
 
 const STORAGE = { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', volumeMode: 'Filesystem' };
+
+/** The operator starts its replicas only when the primary answers. None answers here, so the test starts them. */
+function replica(name: string): KubeObject {
+  const containers = [{ name: 'postgres', image: 'postgres', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }];
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'pg' }, spec: { containers, volumes } };
+}
 
 function marked(name: string, role?: string): Record<string, string> {
   const labels = { 'cnpg.io/cluster': 'orders', 'cnpg.io/instanceName': name, 'cnpg.io/pvcRole': 'PG_DATA' };

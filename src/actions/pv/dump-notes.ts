@@ -22,7 +22,7 @@ export function otherDriverText(
   classes: readonly ClassFacts[],
 ): string | undefined {
   const ofEbs = classes.filter(({ provisioner }) => isEbs(provisioner));
-  // its own class tells best: classes of a driver may be left after that has gone
+  // The class of the volume counts first. Other classes may name a driver that is no longer installed.
   const driversFor = ({ storageClass }: PvFacts): string[] => {
     const own = ofEbs.filter(({ name }) => name === storageClass);
     return [...new Set((own.length > 0 ? own : ofEbs).map(({ provisioner }) => provisioner))];

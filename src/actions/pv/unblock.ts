@@ -117,9 +117,9 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     `if it stays, and the machine is surely off, let the driver detach it. drctl cannot judge that, so this command stops, and says how to go on: kubectl delete volumeattachment ${attachment?.name ?? 'NAME'}`,
   ],
   'node-folder': ({ own, claim }) => [
-    `find the node that has the data in this folder: kubectl describe pv ${own?.pv.name ?? 'NAME'}`,
+    `see the path of the folder, then look on each node for the data: kubectl describe pv ${own?.pv.name ?? 'NAME'}`,
     'if the pod could start elsewhere, give it a nodeSelector in its manifest, and resume with --accept-definition --because "…"',
-    `once it can start only where its data is: --choose ${claim.namespace}/${claim.name}=${own?.pv.name ?? 'NAME'}`,
+    `when you are sure that the pod starts on the node with its data: --choose ${claim.namespace}/${claim.name}=${own?.pv.name ?? 'NAME'}`,
   ],
   'in-use': ({ claim }) => [showLine('pods', undefined, claim.namespace)],
   refused: ({ claim }) => [

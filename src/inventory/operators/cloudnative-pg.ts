@@ -27,6 +27,7 @@ export const cloudNativePg: Operator = {
   adoption: {
     database: 'cnpg.io/cluster',
     role: ['role', 'cnpg.io/instanceRole'],
+    count: 'instances',
     memberOf: (claim) => claim.replace(/(-\d+)-(?:wal|tbs-.+)$/, '$1'),
     claimsOf,
   },

@@ -78,7 +78,9 @@ export interface Adoption {
   readonly database: string;
   /** Each says `primary` or `replica`; the operator believes the first one that is there. */
   readonly role: readonly string[];
-  /** The member that a claim belongs to, by the name of the claim. */
+  /** The field of `spec` with the number of members. */
+  readonly count: string;
+  /** The member that a claim belongs to, by the name of the claim. Its pod has that name. */
   readonly memberOf: (claim: string) => string;
   /** All claims that this member of the database needs. */
   readonly claimsOf: (database: KubeObject, member: string) => readonly string[];

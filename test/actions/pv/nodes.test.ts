@@ -37,6 +37,9 @@ describe.each([
   it('at the last look', async () => {
     const objects = [...nodes, ...(WELL.objects ?? []).map((one) => (one === volume ? folderOf(one) : one))];
     expect(wrongIn(await look({ objects })).join()).toMatch(isAsked ? /^unseen: pv-0 is a folder of/ : /^$/);
+    const chosen = await look({ objects }, [], { chosen: ['shop/data-db-0'] });
+    expect(wrongIn(chosen)).toEqual([]);
+    expect(JSON.stringify(chosen).includes('has not seen which node has the folder')).toBe(isAsked);
   });
 });
 
@@ -49,4 +52,9 @@ it('the advice taints neither a node that works nor one that is gone', async () 
   };
   expect(await taints(nodeObject('node-x', 'eu-west-1a', false))).toEqual(['taint node node-x']);
   expect(await taints()).toEqual(['describe volumeattachment']);
+});
+
+it('the advice keeps a volume with the policy Delete before it ends its attachment', async () => {
+  const plan = await rebind([A, pvObject({ policy: 'Delete' }), attachmentObject('pv-0', 'node-x')]);
+  expect(JSON.stringify(plan)).toMatch(/kubectl patch .*Retain.*kubectl delete volumeattachment/);
 });

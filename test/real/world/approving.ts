@@ -21,15 +21,15 @@ export type Answering = (question: { readonly step?: string | undefined; readonl
 
 /**
  * Starts a run without a terminal and drives it as two people would who never lose patience: it pauses at what only a
- * person may answer, somebody at another terminal answers, and it is resumed, until it ends otherwise.
+ * person may answer, somebody at another terminal answers, and it is resumed, until it ends otherwise or says `until`.
  */
 export async function approveAll(
   place: Place,
   args: readonly string[],
-  { rounds = 15, answer }: { rounds?: number; answer?: Answering } = {},
+  { rounds = 15, answer, until }: { rounds?: number; answer?: Answering; until?: RegExp } = {},
 ): Promise<Ended> {
   let last = await place.run([...args, '--yes']);
-  for (let round = 0; last.code === 4 && round < rounds; round += 1) {
+  for (let round = 0; last.code === 4 && round < rounds && !until?.test(last.stdout); round += 1) {
     const { run } = z.looseObject({ run: z.string() }).parse(last.json());
     await answerAll(place, run, answer ?? (() => undefined));
     last = await place.run(['resume', run, '--yes', '--json']);
