@@ -16,16 +16,12 @@ export async function guardUnused(change: Change, world: ReadWorld): Promise<Gua
     kube.list('v1', 'Pod', { namespace }),
     kube.list('apps/v1', 'StatefulSet', { namespace }),
   ]);
-  const users = pods.filter((pod) => !hasEnded(pod) && mounts(pod, name));
+  const users = pods.filter((pod) => mounts(pod, name));
   if (users.length > 0)
     return stop(`${labelOf(change.object)} is in use by Pod ${users.map((pod) => pod.metadata.name).join(', ')}`);
   const set = sets.find((one) => wantsMembers(one) && makesClaim(one, name));
   if (set) return stop(`${labelOf(change.object)} would be made again by StatefulSet ${set.metadata.name} at once`);
   return GO;
-}
-
-function hasEnded(pod: KubeObject): boolean {
-  return ['Succeeded', 'Failed'].includes(String(at(pod, 'status', 'phase')));
 }
 
 function mounts(pod: KubeObject, claim: string): boolean {

@@ -31,7 +31,7 @@ export interface SetOwner {
 /** A pod that holds claims, or will. */
 export interface PodFacts {
   readonly name: string;
-  /** Succeeded or Failed: it no longer uses its claims (fact 42). */
+  /** Succeeded or Failed: it writes no more, but a deleted claim still waits for it (fact 42). */
   readonly ended: boolean;
   /** It is being deleted. */
   readonly leaving?: true;
@@ -104,7 +104,8 @@ function hasKey(value: unknown, key: string): boolean {
 }
 
 /** Its pods come back as long as their maker runs. A ReplicaSet has the name of its Deployment, and a hash. */
-export function stopLine(namespace: string, pod: string, owner: PodFacts['owner']): string {
+export function stopLine(namespace: string, { name: pod, owner, ended }: PodFacts): string {
+  if (ended) return finishedLine(namespace, [pod]);
   const where = ['kubectl', '-n', namespace];
   if (owner === undefined) return `stop it: ${commandLine([...where, 'delete', 'pod', pod])}`;
   const maker =
@@ -114,6 +115,11 @@ export function stopLine(namespace: string, pod: string, owner: PodFacts['owner'
   return ['ReplicaSet', 'Deployment', 'StatefulSet', 'ReplicationController'].includes(owner.kind)
     ? `stop it: ${commandLine([...where, 'scale', maker, '--replicas=0'])}`
     : `see what made it; stop that, or its operator, and then delete the pod: ${commandLine([...where, 'get', maker])}`;
+}
+
+/** Nothing has to be stopped for pods that have finished. Their logs go with them. */
+export function finishedLine(namespace: string, pods: readonly string[]): string {
+  return `a finished pod keeps its claim too. Save its log if you need it, then delete it: ${commandLine(['kubectl', '-n', namespace, 'delete', 'pod', ...pods])}`;
 }
 
 /** The numbers of the first `count` members of a set, from `spec.ordinals.start`. A set of OpenKruise skips its `reserveOrdinals`: `2`, or `"3-5"`. */

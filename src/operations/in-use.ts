@@ -34,13 +34,13 @@ export async function usesOf(objects: readonly KubeObject[], kube: KubeReader): 
   const placed = await kube.facts('v1', 'Pod', { namespace }, (pod) =>
     textAt(pod, 'spec', 'nodeName') ? [podFactsOf(pod)] : [],
   );
-  const pods = placed.flat().filter(({ ended, leaving }) => !ended && !leaving);
+  const pods = placed.flat().filter(({ leaving }) => !leaving);
   const mounted = claims.flatMap(({ name }) =>
     pods
       .filter((pod) => pod.claims.includes(name))
       .map((pod) => ({
         text: `pod ${pod.name} uses claim ${namespace}/${name}`,
-        next: stopLine(namespace, pod.name, pod.owner),
+        next: stopLine(namespace, pod),
       })),
   );
   return [...bound, ...mounted];

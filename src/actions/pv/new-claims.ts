@@ -5,6 +5,7 @@ import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
 import {
   belongsTo,
+  finishedLine,
   ownsClaim,
   podFactsOf,
   setFactsOf,
@@ -134,13 +135,13 @@ export function heldBy(claim: string, { sets, pods }: Pick<Workloads, 'sets' | '
 
 /** In one pass over the pods: there may be ten thousand of each. */
 export function withUsers(matches: readonly Match[], { pods }: Workloads): Match[] {
-  const uses = pods.filter(({ ended }) => !ended).flatMap((pod) => pod.claims.map((claim) => ({ claim, pod })));
+  const uses = pods.flatMap((pod) => pod.claims.map((claim) => ({ claim, pod })));
   const byClaim = Map.groupBy(uses, ({ claim }) => claim);
   return matches.map((one) => ({ ...one, users: (byClaim.get(one.claim.name) ?? []).map(({ pod }) => pod) }));
 }
 
 function usersOf(claim: string, pods: readonly PodFacts[]): PodFacts[] {
-  return pods.filter((pod) => !pod.ended && pod.claims.includes(claim));
+  return pods.filter((pod) => pod.claims.includes(claim));
 }
 
 export function usageProblems({ claim, newer, live }: Match, workloads: Workloads): Problem[] {
@@ -165,14 +166,25 @@ export function obstaclesTo(claim: ExpectedClaim, { sets, pods, refused = {} }: 
             text: `claim ${claim.namespace}/${claim.name} is to be deleted, and the API refuses that ${why}`,
           },
         ];
-  const users = usersOf(claim.name, pods)
-    .filter(({ owner, leaving }) => !leaving && (owner === undefined || !known.has(owner.uid)))
-    .map(({ name, owner }) => ({
-      code: 'in-use' as const,
-      text: `claim ${claim.namespace}/${claim.name} is to be deleted, but Pod ${name} (${owner ? `${owner.kind} ${owner.name}` : 'nobody made it'}) mounts it; only StatefulSets are stopped here: stop that first`,
-      next: [stopLine(claim.namespace, name, owner)],
+  const others = usersOf(claim.name, pods).filter(
+    ({ owner, leaving }) => !leaving && (owner === undefined || !known.has(owner.uid)),
+  );
+  const but = `claim ${claim.namespace}/${claim.name} is to be deleted, but`;
+  const users = others
+    .filter(({ ended }) => !ended)
+    .map((pod): Problem => ({
+      code: 'in-use',
+      text: `${but} Pod ${pod.name} (${pod.owner ? `${pod.owner.kind} ${pod.owner.name}` : 'nobody made it'}) mounts it; only StatefulSets are stopped here: stop that first`,
+      next: [stopLine(claim.namespace, pod)],
     }));
-  return [...refusal, ...users];
+  // a CronJob leaves several: one command takes them all
+  const finished = others.flatMap(({ name, ended }) => (ended ? name : []));
+  const left: Problem = {
+    code: 'in-use',
+    text: `${but} the finished Pod ${finished[0] ?? ''} still keeps it`,
+    next: [finishedLine(claim.namespace, finished)],
+  };
+  return [...refusal, ...users, ...(finished.length > 0 ? [left] : [])];
 }
 
 /** One row a claim, for who decides: the volume that it gets, and the one that it is on now. */

@@ -172,8 +172,7 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
 
 /** While its pod runs, a deleted claim stays, or is made anew on an empty volume. */
 function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] {
-  if (users.length > 0)
-    return users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod.name, pod.owner)}`);
+  if (users.length > 0) return users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod)}`);
   // the claims of a StatefulSet end with the number of their member
   const kind = /-\d+$/.test(name) ? 'statefulset' : 'deployment';
   return [

@@ -23,7 +23,7 @@ export async function leavingClaims(
   const pods = leaving.length === 0 ? [] : await kube.facts('v1', 'Pod', { namespace }, podFactsOf);
   return leaving.map((claim) => ({
     claim,
-    users: pods.filter((pod) => !pod.ended && !pod.leaving && pod.claims.includes(claim.name)),
+    users: pods.filter((pod) => !pod.leaving && pod.claims.includes(claim.name)),
   }));
 }
 
@@ -46,7 +46,7 @@ export function heldUpBy(leaving: readonly LeavingClaim[], old: readonly PvFacts
     const because = `waits for the old claim ${name} to be gone; it is held by ${finalizers.join(', ') || 'nothing'}`;
     return { effect: 'changes', items: [{ key: name, changes: [], ready: 0, because }] };
   }
-  const stops = used.flatMap(({ users }) => users.map((pod) => stopLine(namespace, pod.name, pod.owner)));
+  const stops = used.flatMap(({ users }) => users.map((pod) => stopLine(namespace, pod)));
   const more = used.length > 1 ? ` (and ${used.length - 1} more)` : '';
   return {
     effect: 'blocked',

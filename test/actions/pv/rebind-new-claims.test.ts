@@ -348,10 +348,11 @@ describe('pv/rebind recognises a new volume by evidence, or asks', () => {
     expect(lines.map((one) => one.includes('the NEW volume'))).toEqual([false, true]);
   });
 
-  it('a pod that has ended holds nothing, and a pod of the set is no stranger', async () => {
-    const done = podObject({ name: 'backup', owner: { kind: 'Job', name: 'backup' }, phase: 'Succeeded' });
-    const objects = [own, newPv(), newClaim(), setObject(), podObject(), done];
-    expect((await planNewClaims(newClaimsWorld({ objects }))).effect).toBe('changes');
+  it.each(['Succeeded', 'Failed'])('fact 42: pods that have %s still keep the claim', async (phase) => {
+    const done = ['a', 'b'].map((name) => podObject({ name, owner: { kind: 'Job', name }, phase }));
+    const objects = [own, newPv(), newClaim(), setObject(), podObject(), ...done];
+    const planned = await planNewClaims(newClaimsWorld({ objects }));
+    expect(planned.effect === 'blocked' && planned.next?.join()).toContain('kubectl -n shop delete pod a b');
   });
 
   it('after the swap: the kept volume is set aside and the claim on its own volume is all there is to want', async () => {

@@ -190,6 +190,25 @@ export const protecting: readonly ContractCase[] = [
     },
   },
   {
+    name: 'a pod that has finished holds its claim until the pod is deleted',
+    async requests(api) {
+      const storage = await Storage.start(api);
+      await storage.makeClaim();
+      const user = `${api.core}/pods/user`;
+      // no kubelet answers for that node, so the status stays as it is written here
+      await api.post(`${api.core}/pods`, userOf('data', { nodeName: 'elsewhere', restartPolicy: 'Never' }), 201, quiet);
+      await api.patch('merge', `${user}/status`, { status: { phase: 'Succeeded' } }, 200, quiet);
+      await api.delete(storage.claimPath(), 200, undefined, quiet);
+      await stays(api, storage.claimPath(), {
+        status: 200,
+        body: { metadata: { deletionTimestamp: expect.any(String) } },
+      });
+      await podIs(api, { status: { phase: 'Succeeded' } });
+      await api.delete(user, 200, { gracePeriodSeconds: 0 }, quiet);
+      await vanishes(api, storage.claimPath());
+    },
+  },
+  {
     name: 'a claim that only an unscheduled pod names is not held',
     async requests(api) {
       const storage = await Storage.start(api);

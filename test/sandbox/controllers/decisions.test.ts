@@ -21,13 +21,13 @@ const deleting = <T extends { metadata: object }>(object: T): T => ({
 });
 
 describe('protection', () => {
-  test('a claim is let go when no pod that is on a node and running uses it', () => {
+  test('a claim is let go when no pod that is on a node names it', () => {
     const going = deleting(claim());
     expect(decideClaimProtection(claim(), [])).toBe('keep');
     expect(decideClaimProtection(going, [])).toBe('remove');
     expect(decideClaimProtection(going, [pod('p')])).toBe('remove');
     expect(decideClaimProtection(going, [pod('p', { nodeName: 'node-a', phase: 'Running' })])).toBe('keep');
-    expect(decideClaimProtection(going, [pod('p', { nodeName: 'node-a', phase: 'Failed' })])).toBe('remove');
+    expect(decideClaimProtection(going, [pod('p', { nodeName: 'node-a', phase: 'Failed' })])).toBe('keep');
   });
 
   test('a volume is let go when it is not Bound; both get the finalizer back while they live', () => {

@@ -9,10 +9,10 @@ const VOLUME_PROTECTION = 'kubernetes.io/pv-protection';
 
 type ProtectionDecision = 'add' | 'remove' | 'keep';
 
-/** Held while a pod that is on a node, and has not finished, names the claim. [pvc_protection_controller.go] */
+/** Held while a pod that is on a node names the claim, also one that has finished. [pvc_protection_controller.go] */
 export function decideClaimProtection(claim: PersistentVolumeClaim, pods: readonly Pod[]): ProtectionDecision {
   if (!isTerminating(claim)) return hasFinalizer(claim, CLAIM_PROTECTION) ? 'keep' : 'add';
-  return hasFinalizer(claim, CLAIM_PROTECTION) && !pods.some(usesVolumes) ? 'remove' : 'keep';
+  return hasFinalizer(claim, CLAIM_PROTECTION) && !pods.some(isOnNode) ? 'remove' : 'keep';
 }
 
 /** Held while the volume is Bound. [pv_protection_controller.go] */
@@ -27,9 +27,13 @@ export function claimKeysOf(pod: Pod): string[] {
   );
 }
 
-/** Scheduled and not finished: what keeps a claim's finalizer and a volume's attachment. */
+function isOnNode(pod: Pod): boolean {
+  return Boolean(pod.spec.nodeName);
+}
+
+/** Scheduled and not finished: what keeps a volume's attachment. */
 export function usesVolumes(pod: Pod): boolean {
-  return Boolean(pod.spec.nodeName) && !['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
+  return isOnNode(pod) && !['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
 }
 
 export function claimProtection(context: ControllerContext): Controller {
@@ -50,7 +54,7 @@ export function claimProtection(context: ControllerContext): Controller {
   /** The cache may not know the newest pod yet: the API server is asked before a claim is let go, as upstream does. */
   async function isUsed(claim: PersistentVolumeClaim): Promise<boolean> {
     const { items } = await parts.client.list(RESOURCES.pods, { namespace: claim.metadata.namespace ?? '' });
-    return (items as Pod[]).some((pod) => usesVolumes(pod) && claimKeysOf(pod).includes(keyOf(claim)));
+    return (items as Pod[]).some((pod) => isOnNode(pod) && claimKeysOf(pod).includes(keyOf(claim)));
   }
 
   return {
