@@ -236,7 +236,7 @@ describe('claims that only pods keep', () => {
     ['told to keep fewer old templates', patching(web, { spec: { revisionHistoryLimit: 3 } }), []],
     ['deleted', deleting(web), may],
     ['given fewer pods', scaling(web, 2, 1), []],
-    ['given more pods', scaling(web, 2, 3), []],
+    ['given more pods', scaling(web, 2, 3), ['PersistentVolumeClaim shop/uploads: unknown, maybe']],
     ['labelled', patching(web, { metadata: { labels: { seen: 'yes' } } }), []],
   ])('and that are being deleted: what follows when the Deployment is %s', (_, change, expected) => {
     expect(after([web, ...leaving], change)).toEqual(expected);

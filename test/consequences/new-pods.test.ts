@@ -56,7 +56,7 @@ describe.each<[string, KubeObject, (one: KubeObject) => Change, (policy: Policy)
   ['more pods with scratch space', scratch, scaled(1, 2), available({}), true],
   ['a rollout of pods with scratch space', scratch, restarted, available({}), true],
   ['a DaemonSet with old pods', agent(0), restarted, leaving, true],
-  ['a DaemonSet without', agent(1), restarted, leaving, false],
+  ['a DaemonSet that another pod may wait for', agent(1), restarted, leaving, true],
   ['a new member whose volume is reserved', setWith({}), scaled(2, 3), reserved('data-db-2'), true],
   ['a new member beside the volume of a later one', setWith({}), scaled(2, 3), reserved('data-db-3'), false],
   ['a set that Argo CD makes again', ofArgocd, orphaned, member, true],

@@ -56,19 +56,14 @@ test('a setting that is mended may let a rollout go on, and a label on it does n
 });
 
 test.each([
-  [1, asks('uploads')],
-  [2, []],
-])(
-  'another image for a Deployment with %i of 2 pods updated, whose template has no claim',
-  (updatedReplicas, found) => {
-    const web = make('apps/v1 Deployment shop/web', {
-      spec: { replicas: 2 },
-      status: { replicas: 2, updatedReplicas },
-    });
-    const mended = patching(web, { spec: { template: { spec: { containers: [{ image: 'web:2' }] } } } });
-    expect(after([web, ...terminating('Delete')], mended)).toEqual(found);
-  },
-);
+  ['gets another image', { template: { spec: { containers: [{ image: 'web:2' }] } } }, 2, asks('uploads')],
+  ['gets more pods', { replicas: 3 }, 2, asks('uploads')],
+  ['is stopped', { replicas: 0 }, 2, []],
+  ['is stopped in a rollout', { replicas: 0 }, 1, asks('uploads')],
+])('a Deployment whose template has no claim %s', (_, spec, updatedReplicas, found) => {
+  const web = make('apps/v1 Deployment shop/web', { spec: { replicas: 2 }, status: { replicas: 2, updatedReplicas } });
+  expect(after([web, ...terminating('Delete')], patching(web, { spec }))).toEqual(found);
+});
 
 test('a sync that brings a ConfigMap back may let a scale-down go on', () => {
   const off = application({
@@ -218,4 +213,82 @@ describe('a sync waits until a StatefulSet is healthy, and then prunes a claim',
       after([set, blog, owned, setIn('blog'), ...claimed('uploads', 'Delete')], scaling(setIn('blog'), 2, 1)),
     ).toEqual(found);
   });
+});
+
+test('fact 42: a CronJob that keeps fewer finished Jobs lets their claim go', () => {
+  const template = { spec: { volumes: [{ persistentVolumeClaim: { claimName: 'uploads' } }] } };
+  const job = make('batch/v1 CronJob shop/backup', { spec: { jobTemplate: { spec: { template } } } });
+  const fewer = patching(job, { spec: { successfulJobsHistoryLimit: 0 } });
+  expect(after([job, ...terminating('Delete')], fewer)).toEqual(['PersistentVolumeClaim shop/uploads: lost, maybe']);
+});
+
+/** An Application of another namespace that lists one object, and the Change that syncs it. */
+function syncing(resource: Record<string, string>) {
+  const destination = { server: 'https://kubernetes.default.svc', namespace: 'platform' };
+  const other = application({
+    spec: { syncPolicy: {}, destination },
+    resources: [{ version: 'v1', name: 'one', status: 'OutOfSync', ...resource }],
+  });
+  return [other, patching(other, { operation: { sync: {} } })] as const;
+}
+
+test.each([
+  [{ kind: 'CustomResourceDefinition' }, asks('data-db-1')],
+  [{ kind: 'StorageClass' }, asks('data-db-1')],
+  [{ kind: 'StorageClass', status: 'Synced' }, []],
+  [{ kind: 'ConfigMap', namespace: 'platform' }, []],
+])('a sync of %o beside a scale-down that waits', (resource, found) => {
+  const [other, sync] = syncing(resource);
+  expect(after([other, ...shrinking('Delete')], sync)).toEqual(found);
+});
+
+test('a release of Flux that is resumed may bring what a scale-down waits for', () => {
+  const release = make('helm.toolkit.fluxcd.io/v2 HelmRelease platform/driver', { spec: { suspend: true } });
+  expect(after([release, ...shrinking('Delete')], patching(release, { spec: { suspend: false } }))).toEqual(
+    asks('data-db-1'),
+  );
+});
+
+test.each([
+  ['2020', 'OutOfSync', 1],
+  ['2020', 'Synced', 0],
+  ['2999', 'OutOfSync', 0],
+])('a backup expires in %s, and a sync finds Velero %s', (year, status, count) => {
+  const backup = make('velero.io/v1 Backup velero/old', {
+    status: { phase: 'Completed', expiration: `${year}-01-01T00:00:00Z` },
+  });
+  const [other, sync] = syncing({ group: 'apps', kind: 'Deployment', namespace: 'velero', status });
+  expect(after([other, backup], sync)).toEqual(['Backup velero/old: unknown, maybe'].slice(0, count));
+});
+
+test.each([{ 'argocd.argoproj.io/sync-options': 'Delete=false' }, { 'helm.sh/resource-policy': 'keep' }])(
+  '%o on a Terminating claim lets the deletion of its Application go on',
+  (annotations) => {
+    const shop = application({ resources: ['uploads', 'data'].map((name) => listed('PersistentVolumeClaim', name)) });
+    const deleted = {
+      deletionTimestamp: '2026-12-17T11:00:00Z',
+      finalizers: ['resources-finalizer.argocd.argoproj.io'],
+    };
+    const objects = [
+      { ...shop, metadata: { ...shop.metadata, ...deleted } },
+      ...terminating('Retain'),
+      ...claimed('data', 'Delete'),
+    ];
+    const claims = objects.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    expect(claims.map((one) => after(objects, patching(one, { metadata: { annotations } })))).toEqual([
+      asks('data'),
+      [],
+    ]);
+  },
+);
+
+test('a new member may take a free volume, and delete it at the next scale-down', () => {
+  const free = make('v1 PersistentVolume free', {
+    spec: { persistentVolumeReclaimPolicy: 'Delete' },
+    status: { phase: 'Available' },
+  });
+  const objects = shrinking('Retain', 'Delete', 2);
+  expect(after([...objects, free], scaling(objects[0] as KubeObject, 2, 3))).toEqual([
+    'PersistentVolume free: unknown, maybe',
+  ]);
 });

@@ -7,10 +7,12 @@ import { nameOf, type Thing } from '../thing.ts';
 import { keptByPods } from './kept-by-pods.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
+const NO_NEW_POD = { replicas: 0, revisionHistoryLimit: 0, persistentVolumeClaimRetentionPolicy: 0 };
+
 /** Whether an object with a pod template may make a pod now: it is new, has more members, or differs in another field. */
 export function mayMakePods({ was, is }: ObjectEvent): boolean {
   if (!is || membersOf(is) === 0) return false;
-  const restOf = ({ object }: Thing): object => ({ ...(fieldOf(object, 'spec') as object), replicas: 0 });
+  const restOf = ({ object }: Thing): object => ({ ...(fieldOf(object, 'spec') as object), ...NO_NEW_POD });
   return !was || membersOf(is) > membersOf(was) || !isDeepStrictEqual(restOf(was), restOf(is));
 }
 

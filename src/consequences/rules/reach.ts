@@ -40,9 +40,30 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
     ({ endpoint, object }) => isAnywhere || places.has(`${endpoint} ${object.metadata.namespace ?? ''}`),
   );
   const waiting = reached.some(deploysPrograms)
-    ? [...waitingData(view).map(({ thing }) => thing), ...withoutOwners(view).filter(isData)]
+    ? [
+        ...waitingData(view).map(({ thing }) => thing),
+        ...withoutOwners(view).filter(isData),
+        ...expiredBelow(reached, view),
+      ]
     : [];
   return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting, ...reached.flatMap(requestedBy)])];
+}
+
+/** Somebody may have stopped Velero to keep these. A deployer starts it again, unless it says that its Deployments there are as they should be. */
+function expiredBelow(reached: readonly Thing[], view: ClusterView): Thing[] {
+  const started = new Set(
+    reached.flatMap((one) =>
+      isFluxDeployer(one)
+        ? namespacesOfFlux(one)
+        : listAt(one.object, 'status', 'resources')
+            .filter((each) => textAt(each, 'kind') === 'Deployment' && textAt(each, 'status') !== 'Synced')
+            .flatMap((each) => textAt(each, 'namespace') ?? []),
+    ),
+  );
+  return view
+    .ofKind('velero.io', 'Backup')
+    .filter(({ object }) => started.has(object.metadata.namespace ?? ''))
+    .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') <= view.now);
 }
 
 /** A source may hold a request that deletes a backup, from a dump of Velero's namespace for example. No status says which backup. */
@@ -170,7 +191,7 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
     return metadata.name.startsWith('*')
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
       : 'It is on another cluster';
-  if (kind === 'Backup') return 'Velero deletes an expired backup once its storage is writable';
+  if (kind === 'Backup') return 'Velero deletes an expired backup once it runs and its storage is writable';
   return metadata.deletionTimestamp === undefined
     ? keep
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;

@@ -1,13 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isAboutToSync } from '../../inventory/acting.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
-import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
-import { nameOf, type Thing } from '../thing.ts';
+import { isKind, isLeaving, isSuspended, nameOf, type Thing } from '../thing.ts';
+import { isFluxDeployer } from './flux-resources.ts';
 import { type HeldBack, heldBackIn } from './held-back.ts';
+import { mayMakePods } from './new-pods.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
 const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet']);
@@ -16,6 +19,14 @@ const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'D
 const CALM_GROUPS = /^(?:velero\.io|snapshot\.storage\.k8s\.io|argoproj\.io|coordination\.k8s\.io|.*\.fluxcd\.io)$/;
 const CALM_KINDS = /^(?:ValidatingAdmissionPolicy(?:Binding)?|Event)$/;
 
+const DEPLOYERS: ReadonlySet<string> = new Set(['Application', 'Kustomization', 'HelmRelease']);
+
+/** By such annotations a claim gets a volume: `selected-node`, `storage-class`, `storage-provisioner`. */
+const ORDERS = /^volume\.(?:beta\.)?kubernetes\.io\//;
+
+/** By such annotations Argo CD leaves an object alone. It then no longer waits for it to go, and deletes the next wave. */
+const SPARING = /^(?:argocd\.argoproj\.io\/(?:sync-options|tracking-id)|helm\.sh\/resource-policy)$/;
+
 function isCalm(apiVersion: string, kind: string): boolean {
   return CALM_KINDS.test(kind) || CALM_GROUPS.test(groupOf(apiVersion));
 }
@@ -23,18 +34,23 @@ function isCalm(apiVersion: string, kind: string): boolean {
 /** Whether a Change may be what a pod or a sync waits for. That can be nearly anything, so this lists what it cannot be. */
 export function mayEndStall({ object, before, after }: Change): boolean {
   const { apiVersion, kind, endpoint } = object;
-  if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint) || isCalm(apiVersion, kind)) return false;
+  if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint)) return false;
+  if (isCalm(apiVersion, kind)) return DEPLOYERS.has(kind) && mayStartDeployer(after);
+  if (annotationsIn(after, SPARING).length > 0) return true;
   if (before === null || after === null) return true;
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
   if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
-  return Object.keys(after).some((field) => field !== 'metadata') || ordersIn(after).length > 0;
+  return Object.keys(after).some((field) => field !== 'metadata') || annotationsIn(after, ORDERS).length > 0;
 }
 
-/** By such annotations a claim gets a volume: `selected-node`, `storage-class`, `storage-provisioner`. */
-function ordersIn(object: unknown): unknown[] {
-  const annotations = Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {});
-  return annotations.filter(([key]) => /^volume\.(?:beta\.)?kubernetes\.io\//.test(key));
+function mayStartDeployer(after: unknown): boolean {
+  const isOrder = (fieldOf(after, 'spec') ?? fieldOf(after, 'operation')) !== undefined;
+  return isOrder && fieldOf(after, 'spec', 'suspend') !== true;
+}
+
+function annotationsIn(object: unknown, keys: RegExp): unknown[] {
+  return Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {}).filter(([key]) => keys.test(key));
 }
 
 /**
@@ -47,12 +63,33 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   if (!is)
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
   if (mayGoOn(event, is)) return askedAbout(heldBackIn(view), is);
+  if (deploys(is) && !(was && deploys(was))) return askedAbout(heldBackIn(view), is, mayDeployNear);
+  const [before, after] = [was, is].map((one) => annotationsIn(one?.object, SPARING));
+  if (isLeaving(is) && !isDeepStrictEqual(before, after)) return afterPodsEnd(is, view);
   return was && mayHeal(was, is)
     ? askedAbout(
         heldBackIn(view).filter(({ byHealth }) => byHealth),
         is,
       )
     : [];
+}
+
+function deploys(one: Thing): boolean {
+  return isKind(one, 'argoproj.io', 'Application')
+    ? isAboutToSync(one.object)
+    : isFluxDeployer(one) && !isSuspended(one);
+}
+
+/** What a deployer makes counts as if drctl made it. Flux does not say what that will be, nor does an Application before its first comparison. */
+function mayDeployNear({ object }: Thing, { namespaces }: HeldBack): boolean {
+  const listed = listAt(object, 'status', 'resources');
+  const due = listed.filter((one) => textAt(one, 'status') !== 'Synced').map((one) => textAt(one, 'namespace'));
+  return listed.length === 0 || due.some((namespace) => namespace === undefined || namespaces.includes(namespace));
+}
+
+/** A pod may wait for the disk of this volume. */
+export function afterDetach(volume: Thing, view: ClusterView): Reaction[] {
+  return askedAbout(heldBackIn(view), volume);
 }
 
 /** Argo CD and Flux also ask the resources of operators whether they are healthy. */
@@ -70,9 +107,9 @@ export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
   );
 }
 
-function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {
+function askedAbout(held: readonly HeldBack[], is: Thing, reaches = isNear): Reaction[] {
   return held
-    .filter((one) => [one.thing.endpoint, one.deployerAt].includes(is.endpoint) && isNear(is, one))
+    .filter((one) => [one.thing.endpoint, one.deployerAt].includes(is.endpoint) && reaches(is, one))
     .map(({ thing, stuck, why }) => {
       const through = `${nameOf(is)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
       return { thing, through, data: 'unknown', may: true };
@@ -92,7 +129,9 @@ function mayGoOn({ was }: ObjectEvent, is: Thing): boolean {
   const { apiVersion, kind } = is.object;
   if (isCalm(apiVersion, kind)) return false;
   if (!was) return true;
-  if (ROLLED_OUT.has(kind)) return isUnderWay(was) && !isDeepStrictEqual(was.object['spec'], is.object['spec']);
+  // a pod may be unready only because a neighbour is down
+  if (ROLLED_OUT.has(kind))
+    return mayMakePods({ was, is }) || (isUnderWay(was) && !isDeepStrictEqual(was.object['spec'], is.object['spec']));
   return !isCustom(apiVersion, kind) && !isDeepStrictEqual(contentOf(was), contentOf(is));
 }
 
@@ -101,7 +140,7 @@ function contentOf({ object }: Thing): unknown {
   if (object.kind === 'PersistentVolume')
     return ['name', 'uid'].map((field) => textAt(object, 'spec', 'claimRef', field));
   const { metadata: _, ...content } = object;
-  return [content, ordersIn(object)];
+  return [content, annotationsIn(object, ORDERS)];
 }
 
 /** It has pods of an older template, or more than it wants. */

@@ -52,12 +52,22 @@ function takenUp(was: Thing | undefined, is: Thing, view: ClusterView): Reaction
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
-/** The volumes that are reserved for a claim which a member will make. */
+/** The volumes that the claim of a new member may get: those reserved for it, and free ones of its class. A template without a class may get any. */
 function volumesFor(set: Thing, view: ClusterView): Thing[] {
+  const classes = listAt(set.object, 'spec', 'volumeClaimTemplates').map((one) =>
+    textAt(one, 'spec', 'storageClassName'),
+  );
   return view.ofKind('', 'PersistentVolume').filter(({ endpoint, object }) => {
     const [namespace = '', name = '', uid] = ['namespace', 'name', 'uid'].map((field) =>
       textAt(object, 'spec', 'claimRef', field),
     );
+    const own = textAt(object, 'spec', 'storageClassName') ?? '';
+    if (name === '')
+      return (
+        endpoint === set.endpoint &&
+        textAt(object, 'status', 'phase') === 'Available' &&
+        classes.some((one) => (one ?? own) === own)
+      );
     const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { namespace, name } };
     return uid === undefined && hasMemberWith({ endpoint, object: claim }, set);
   });

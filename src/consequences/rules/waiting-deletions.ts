@@ -9,6 +9,7 @@ import { isFluxDeployer } from './flux-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { mayConcernProgram, mayMendProgram } from './may-mend.ts';
 import { keepAdvice } from './reach.ts';
+import { afterDetach } from './stalled.ts';
 import { isReleased, type Waiting, waitingData } from './waiting-data.ts';
 
 /**
@@ -53,7 +54,8 @@ function keptByAttachment(disk: string, view: ClusterView): Reaction[] {
   return view.ofKind('', 'PersistentVolume').flatMap((thing) => {
     const { phase, handle } = pvFactsOf(thing.object);
     const isDue = isReleased(thing) && dataOf(thing, view) === 'lost';
-    if (!isDue || ec2VolumeIdOf(handle) !== disk) return [];
+    if (ec2VolumeIdOf(handle) !== disk) return [];
+    if (!isDue) return afterDetach(thing, view);
     const through = `It is ${phase} with policy Delete, and its driver deletes ${disk} as soon as that is detached. To keep the disk, give it policy Retain first (pv/retain)`;
     return [{ thing, through }];
   });

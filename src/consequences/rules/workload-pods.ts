@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { kubeWriteOf } from '../../changes/index.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
-import { ownsClaim, podFactsOf, setFactsOf } from '../../inventory/workloads.ts';
+import { claimNamesIn, ownsClaim, podFactsOf, setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
@@ -38,7 +38,7 @@ export const workloadPods: ConsequenceRule = {
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was && is) return adoptedBy(is, view);
   if (!was || !WORKLOADS.has(was.object.kind)) return [];
-  if (is && cleansUp(was, is)) return finishedJobs(was, view);
+  if (is && cleansUp(was, is)) return [...finishedJobs(was, view), ...letGoBy(was, is, view)];
   const old = is ? oldReplicaSets(was, is, view) : [];
   if (!endsPods(was, is)) return old;
   const owned = podsOf(was, view).map((thing) => ({
@@ -46,12 +46,17 @@ function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
     through: `it is a pod of ${nameOf(was)}`,
     may: true as const,
   }));
-  const through = `it is being deleted already, and only pods of ${nameOf(was)} keep it`;
-  const leaving = leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true as const }));
+  const leaving = letGoBy(was, is, view);
   // a Job that is made to end is then cleaned up
   const ended = is && isCleanedUp(is) ? finishedJobs(was, view) : [];
   const all = [...owned, ...old, ...ended, ...leaving, ...volumesInUse(was, view), ...afterPodsEnd(was, view)];
   return is && onlyAddsLabels(was, is) ? all.map((one) => ({ ...one, guess: true })) : all;
+}
+
+/** Finished pods count too (fact 42). */
+function letGoBy(was: Thing, is: Thing | undefined, view: ClusterView): Reaction[] {
+  const through = `it is being deleted already, and only pods of ${nameOf(was)} keep it`;
+  return leavingClaims(was, is, view).map((thing) => ({ thing, through, may: true }));
 }
 
 /** A new label ends pods only where a selector excludes it (`NotIn`, `DoesNotExist`). That is rare, so a person is asked. */
@@ -88,6 +93,7 @@ function volumesInUse(was: Thing, view: ClusterView): Reaction[] {
 }
 
 function uses({ object }: Thing, claim: string): boolean {
+  if (object.kind === 'CronJob') return claimNamesIn([object]).includes(claim);
   return object.kind === 'Pod' ? podFactsOf(object).claims.includes(claim) : ownsClaim(setFactsOf(object), claim);
 }
 
