@@ -1,4 +1,5 @@
-import { fieldOf } from '../../inventory/fields.ts';
+import { LAST_APPLIED } from '../../inventory/deployed.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { BINDING_ANNOTATIONS } from '../pv/expected-claims.ts';
@@ -15,7 +16,7 @@ const SERVER_META = [
   'managedFields',
   'ownerReferences',
 ];
-const ANYWHERE = ['kubectl.kubernetes.io/last-applied-configuration', 'deployment.kubernetes.io/revision'];
+const ANYWHERE = [LAST_APPLIED, 'deployment.kubernetes.io/revision'];
 const TOKEN_TYPE = 'kubernetes.io/service-account-token';
 const PROTECTION = ['kubernetes.io/pvc-protection', 'kubernetes.io/pv-protection'];
 
@@ -24,7 +25,7 @@ export function strippedOf(object: KubeObject): KubeObject {
   const { status: _, metadata, ...rest } = object;
   const stripped = { ...rest, metadata: strippedMeta(object, metadata) } as KubeObject;
   const strip = BY_KIND[object.kind];
-  return strip && !object.apiVersion.includes('/') ? strip(stripped) : stripped;
+  return strip && !object.apiVersion.includes('/') ? strip(stripped, object) : stripped;
 }
 
 function strippedMeta(object: KubeObject, metadata: KubeObject['metadata']): KubeObject['metadata'] {
@@ -51,10 +52,9 @@ export function isTokenSecret(object: KubeObject): boolean {
   return object.kind === 'Secret' && object['type'] === TOKEN_TYPE;
 }
 
-const BY_KIND: Readonly<Record<string, (object: KubeObject) => KubeObject>> = {
-  /** An address of the old cluster may be taken by now; `None` is a choice and stays. */
-  Service: (object) =>
-    fieldOf(object, 'spec', 'clusterIP') === 'None' ? object : specWithout(object, ['clusterIP', 'clusterIPs']),
+const BY_KIND: Readonly<Record<string, (object: KubeObject, written: KubeObject) => KubeObject>> = {
+  /** An address that the old cluster gave out may be taken by now. */
+  Service: (object, written) => (isAddressChosen(written) ? object : specWithout(object, ['clusterIP', 'clusterIPs'])),
   /** A PV that is created with the uid of a deleted claim is Released at once (fact 3). */
   PersistentVolume: (object) => {
     const claimRef = fieldOf(object, 'spec', 'claimRef');
@@ -70,6 +70,15 @@ const BY_KIND: Readonly<Record<string, (object: KubeObject) => KubeObject>> = {
     return { ...rest, ...(data && { data }) };
   },
 };
+
+/** Clients may know a Service by an address that a person chose. An export shows by its uid, or by `clusterIPs`, where the server repeats the address. */
+function isAddressChosen(service: KubeObject): boolean {
+  const address = textAt(service, 'spec', 'clusterIP');
+  const { uid, resourceVersion, annotations = {} } = service.metadata;
+  const isRepeated = address !== undefined && listAt(service, 'spec', 'clusterIPs').includes(address);
+  const isExport = (uid ?? resourceVersion) !== undefined || isRepeated;
+  return address === 'None' || !isExport || annotations[LAST_APPLIED]?.includes(`"clusterIP":"${address}"`) === true;
+}
 
 function specWithout(object: KubeObject, keys: readonly string[]): KubeObject {
   const spec = without(object['spec'] as JsonObject | undefined, keys);
