@@ -284,12 +284,13 @@ async function workloadsIn(
   const podless = resources.filter((one) => !pods.some((pod) => runsFor(pod, one, ours, resources)));
   const known = [...owned, ...(podless.length === 0 ? [] : await goneClaimsIn(namespace, listed, kube))];
   const areUnused = owned.length > 0 && !pods.some((pod) => pod.claims.some((claim) => owned.includes(claim)));
+  const hasNoOtherPod = pods.every((pod) => pod.hasEnded || ours.some((one) => isMadeBy(pod, one)));
   // a topic or a user has neither a volume nor a pod
   const idle = podless.filter(
     (one) =>
       one.wantsPods ||
       one.keepsData ||
-      (one.makesClaims && areUnused) ||
+      (one.makesClaims && (areUnused || hasNoOtherPod)) ||
       known.some((claim) => isNamedAfter(claim, one)),
   );
   const found = isNamedOnly

@@ -261,7 +261,7 @@ function asleepFinding({ label }: Workload): Finding {
   const [namespace = '', name = ''] = place.split('/');
   return {
     state: 'unseen',
-    text: `${label} has claims with data, and 0 replicas. If somebody has stopped it for the recovery, start it again`,
+    text: `${label} has claims with data, and 0 replicas. If somebody has stopped it for the recovery, start it again: kubectl scale -n ${namespace} ${kind.toLowerCase()}/${name} --replicas=COUNT`,
     look: `kubectl get ${kind.toLowerCase()} -n ${namespace} ${name}`,
   };
 }

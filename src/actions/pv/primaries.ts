@@ -172,7 +172,8 @@ export function tooLate(
     because: `${kind} ${namespace}/${name} is there already. Its operator takes over claims only while that is new, and may begin an empty database on their old volumes`,
     next: [
       `if it runs with its data: leave it, its operator replaces members itself`,
-      `if it began empty: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
+      `if it is the old one, write down its primary first. drctl asks for it later: ${commandLine(['kubectl', '-n', namespace, 'get', resource, name, '-o', 'yaml'])}`,
+      `if it began empty, or has lost all its claims: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
     ],
     lasting: true,
   };

@@ -18,7 +18,7 @@ import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { otherDriverText, unseenText } from './dump-notes.ts';
+import { otherDriverText, unclaimedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
@@ -199,28 +199,19 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     options.map(({ match }) => match),
     seen.movedAway,
   );
+  const inUse = [...found.map(({ bare }) => volumeIn(bare)), ...seen.over.map(({ handle }) => handle)];
+  const unclaimed = isWhole(given) ? unclaimedText(seen.dumped, seen.manifests, inUse, given.namespace) : undefined;
   if (found.length === 0)
     return {
       effect: 'satisfied',
       because: `no disk of ${given.namespace} waits for a PersistentVolume`,
-      ...mindOf(moved),
+      ...mindOf(moved, unclaimed),
     };
   const lives = blockedByLife(seen.used, situation);
   if (lives) return lives;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
-  if (unsaid.length > 0)
-    return {
-      effect: 'blocked',
-      because: `the tags of its disk do not say ${unsaid[0] ?? ''}${unsaid.length > 1 ? ` (and ${unsaid.length - 1} more)` : ''}`,
-      next: [
-        given.manifests === undefined
-          ? 'name the manifests of the application in the step, or a dump of its PersistentVolumes: "manifests"'
-          : `add a manifest of that claim, with its accessModes and storageClassName, or one of its PersistentVolume, with the id of the disk and its fsType, to ${given.manifests}. A raw disk also needs volumeMode: Block, or it is formatted. Then resume with --accept-definition --because "…"`,
-        showLine('storageclass'),
-      ],
-      evidence,
-    };
+  if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
   const items = found.flatMap(({ match, made }) => (typeof made === 'string' ? [] : [itemOf(match, made, situation)]));
   return {
     effect: 'changes',
@@ -235,11 +226,26 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       ),
       untriedText(seen.databases),
       moved,
+      unclaimed,
       unseenText(found),
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
       unclearText(found, seen.survey, situation),
     ),
+    evidence,
+  };
+}
+
+function askForManifests(unsaid: readonly string[], given: Wanted, evidence: Evidence[]): Planned {
+  return {
+    effect: 'blocked',
+    because: `the tags of its disk do not say ${unsaid[0] ?? ''}${unsaid.length > 1 ? ` (and ${unsaid.length - 1} more)` : ''}`,
+    next: [
+      given.manifests === undefined
+        ? 'name the manifests of the application in the step, or a dump of its PersistentVolumes: "manifests"'
+        : `add a manifest of that claim, with its accessModes and storageClassName, or one of its PersistentVolume, with the id of the disk and its fsType, to ${given.manifests}. A raw disk also needs volumeMode: Block, or it is formatted. Then resume with --accept-definition --because "…"`,
+      showLine('storageclass'),
+    ],
     evidence,
   };
 }

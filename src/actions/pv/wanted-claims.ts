@@ -70,7 +70,7 @@ export async function wantedClaims(
   const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint));
   const sources = { ...sourcesOf(given, situation, databases), awaited, further };
   const claims = expectedClaimsOf({ ...sources, claims: named }, objects);
-  const beside = await chosenBeside(claims, databases, given, world, situation);
+  const beside = await chosenBeside({ claims, objects, databases }, given, world, situation);
   if (beside.length === 0) return { claims, objects, databases };
   const all = expectedClaimsOf({ ...sources, claims: [...named, ...beside] }, objects);
   const known = new Set(claims.map(({ name }) => name));
@@ -79,8 +79,7 @@ export async function wantedClaims(
 
 /** A program may make claims that no manifest has, one for each user for example: a person brings one back by choosing its volume. */
 async function chosenBeside(
-  claims: readonly ExpectedClaim[],
-  databases: readonly KubeObject[],
+  { claims, objects, databases }: WantedClaims,
   { namespace, ...given }: Wanted,
   world: ReadWorld,
   { choices, endpoint }: Situation,
@@ -91,8 +90,9 @@ async function chosenBeside(
   if (others.length === 0 || !isWhole(given)) return [];
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const waiting = new Set(pvs.flatMap(({ claim }) => (claim?.namespace === namespace ? claim.name : [])));
-  // somebody has taken their claimRef off: only the choice says whose they are
-  const free = new Set(pvs.flatMap(({ claim, name, handle }) => (claim ? [] : [name, handle])));
+  const written = objects.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
+  // they have no claimRef: only the choice says whose they are
+  const free = new Set([...pvs, ...written].flatMap(({ claim, name, handle }) => (claim ? [] : [name, handle])));
   return others.flatMap(([name, chosen]) =>
     waiting.has(name) || free.has(chosen) || isOfDatabase(name, databases) ? name : [],
   );

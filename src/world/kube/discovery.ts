@@ -44,7 +44,7 @@ export class Discovery {
   async served(apiVersion: string, kind: string): Promise<KubeResource> {
     const found = await this.resource(apiVersion, kind);
     if (found) return found;
-    const reason = `the API serves no ${kind} in ${apiVersion}`;
+    const reason = `the API serves no ${kind} in ${apiVersion}: its definition or its operator may not be installed`;
     throw new CannotSee(`${kind} (${apiVersion})`, {
       trouble: 'not-found',
       effect: 'not-performed',
