@@ -220,9 +220,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     (disk) => !isMadeAfter(disk.createTime, situation.impactAt) || isRestored(disk, situation),
   );
   const zones = new Map([...kept].map(([name, { zone }]) => [name, zone]));
+  const oldZones = new Map([...zones].filter(([name]) => !isMadeAfter(kept.get(name)?.createTime, situation.impactAt)));
   const placed = found.map((one) => ({
     ...one,
-    ...placeFor(one.claim, { objects: seen.objects, classes: seen.classes, nodes, zones, volumes }),
+    ...placeFor(one.claim, { objects: seen.objects, classes: seen.classes, nodes, zones, oldZones, volumes }),
   }));
   const guessed = guessText(placed.flatMap(({ claim, isGuess }) => (isGuess ? claim.name : [])));
   if (!nodes.some(({ usable, zone }) => usable && zone !== undefined))

@@ -14,6 +14,8 @@ export interface Placing {
   readonly classes: readonly ClassFacts[];
   /** By the name of a claim: the zone of the disk that it has. */
   readonly zones: ReadonlyMap<string, string>;
+  /** The same, only for disks from before the incident. New ones must not move the others while a step makes them. */
+  readonly oldZones: ReadonlyMap<string, string>;
   /** Of the namespace. One whose disk is gone, or is new and empty, still tells where the scheduler has put its pod. */
   readonly volumes: readonly Pick<PvFacts, 'claim' | 'zone' | 'createdAt'>[];
 }
@@ -68,9 +70,29 @@ export function placeFor({ name: claim, storageClass }: ExpectedClaim, placing: 
   const [last] = volumes
     .filter((pv) => pv.claim && isOwn(pv.claim.name) && all.includes(pv.zone ?? ''))
     .toSorted((a, b) => (b.createdAt ?? '').localeCompare(a.createdAt ?? ''));
-  const zone =
-    last?.zone ?? all[(pod ? Math.max(...pods.map(({ ordinal }) => ordinal)) : ordinalOf(claim)) % all.length];
+  const ordinal = pod ? Math.max(...pods.map((one) => one.ordinal)) : ordinalOf(claim);
+  const zone = last?.zone ?? emptiestOf(all, { isOwn, ordinal }, placing.oldZones);
   return { zone, isGuess: !pod && !last && all.length > 1 };
+}
+
+/** The last number in the name of a claim: `data-db-2`, `db-2-wal`. */
+const MEMBER = /(?<=-)\d+(?=\D*$)/;
+
+/** Members often may not share a zone (`podAntiAffinity`). So those without a disk take turns on the zones that have the fewest of the others. */
+function emptiestOf(
+  zones: readonly string[],
+  { isOwn, ordinal }: Mounting,
+  oldZones: Placing['oldZones'],
+): string | undefined {
+  const others = new Map(
+    [...oldZones]
+      .filter(([name]) => !isOwn(name) && isOwn(name.replace(MEMBER, String(ordinal))))
+      .map(([name, zone]) => [Number(MEMBER.exec(name)?.[0]), zone]),
+  );
+  const counts = zones.map((zone) => [...others.values()].filter((one) => one === zone).length);
+  const emptiest = zones.filter((_, at) => counts[at] === Math.min(...counts));
+  const turn = ordinal - [...others.keys()].filter((one) => one < ordinal).length;
+  return emptiest[turn % emptiest.length];
 }
 
 /** For the plan: a person may know what drctl does not. */

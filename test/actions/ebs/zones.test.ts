@@ -132,3 +132,20 @@ it('all pods that mount the claim count, whichever file comes first', async () =
   ])
     expect((await planFor('data-db-0', manifests)).zone).toBe('eu-west-1c');
 });
+
+const templates = { volumeClaimTemplates: ['data', 'log'].map((name) => ({ metadata: { name } })) };
+const SET = object('apps/v1 StatefulSet', { replicas: 3, ...templates });
+
+it.each([
+  [{ 'data-db-1': 'a' }, { 'data-db-0': 'b', 'data-db-2': 'c' }, SET],
+  [{ 'data-db-0': 'b', 'log-db-0': 'b', 'data-db-2': 'c' }, { 'data-db-1': 'a' }, SET],
+  [{ 'db-2': 'b' }, { 'db-1': 'a', 'db-3-wal': 'c' }, object('postgresql.cnpg.io/v1 Cluster', {})],
+  [{ 'data-db-1': 'b' }, { 'data-other-0': 'b' }, SET],
+])('%o, where the others are in %o', async (wanted, others, manifest) => {
+  const volumes = Object.entries(others).map(([claim, zone], at) => ({
+    ...ec2VolumeFor(`vol-${at}`, claim),
+    zone: `eu-west-1${zone}`,
+  }));
+  for (const [claim, zone] of Object.entries(wanted))
+    expect((await planFor(claim, [manifest], { volumes })).zone).toBe(`eu-west-1${zone}`);
+});
