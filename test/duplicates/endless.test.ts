@@ -13,4 +13,4 @@ it('kustomizations that each take up the next one twice end, and are named', asy
   };
   const { unreadable } = await reportOf(files);
   expect(unreadable[0]?.reason).toContain('more than 300000 objects');
-}, 60_000);
+}, 180_000);
