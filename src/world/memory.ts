@@ -9,7 +9,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 const FEW = ['--heap-growing-percent=50', '--semi-space-growth-factor=1'];
 
 /** With thousands of objects alive, the heap grows in smaller steps. V8's saver would gain only a few megabytes more. */
-const MANY = ['--heap-growing-percent=20'];
+const MANY = ['--heap-growing-percent=10'];
 
 /** Alive, in bytes: that of some seven thousand volumes with their Changes (docs/bench.md). */
 const MUCH = 75e6;

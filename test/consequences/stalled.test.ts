@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { detachVolume } from '../../src/changes/index.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { application, listed, prune } from './application.ts';
 import { after, applying, claimed, make, patching, scaling } from './objects.ts';
@@ -291,4 +292,13 @@ test('a new member may take a free volume, and delete it at the next scale-down'
   expect(after([...objects, free], scaling(objects[0] as KubeObject, 2, 3))).toEqual([
     'PersistentVolume free: unknown, maybe',
   ]);
+});
+
+test.each([
+  ['shop', asks('data-db-1')],
+  ['blog', []],
+])('a disk of %s is detached beside a scale-down that waits', (namespace, found) => {
+  const spec = { claimRef: { namespace, name: 'logs' }, csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0a' } };
+  const held = make('v1 PersistentVolume held', { spec, status: { phase: 'Bound' } });
+  expect(after([held, ...shrinking('Delete')], detachVolume('vol-0a', 'i-0'))).toEqual(found);
 });

@@ -50,6 +50,16 @@ it.each([
   ).toMatch(text);
 });
 
+it.each([
+  [[], 1],
+  [[readyPod('pool-0')], 0],
+])('a resource with a claim template has no claim yet (%#)', async (objects, count) => {
+  const spec = { pools: [{ volumeClaimTemplate: {} }] };
+  const text = JSON.stringify({ apiVersion: 'minio.min.io/v2', kind: 'Tenant', metadata: { name: 'store' }, spec });
+  const found = wrongIn(await look({ objects, files: [{ path: '/m/store.yaml', text }] }, ['/m']));
+  expect(found.filter((one) => one.includes('No pod runs for Tenant'))).toHaveLength(count);
+});
+
 const heldBy = (instance: string) => ({ attachments: [{ instance, state: 'attached' }] });
 
 it.each([
