@@ -46,7 +46,7 @@ function missingMembers(database: KubeObject, own: readonly ClaimFacts[], pods: 
   const { adoption, resource = '' } = operatorOf(database) ?? {};
   if (!adoption) return [];
   const members = new Set(own.map((claim) => adoption.memberOf(claim.name)));
-  const running = pods.filter((pod) => members.has(pod.name)).length;
+  const running = pods.filter((pod) => members.has(pod.name) && !pod.ended && !pod.leaving).length;
   const wanted = numberAt(database, 'spec', adoption.count) ?? 0;
   if (running >= wanted) return [];
   const { namespace = '', name } = database.metadata;

@@ -29,13 +29,15 @@ describe.each([
 it.each([
   ['only its primary', ['db-1'], /has pods for 1 of the 2 instances/],
   ['its primary, and a Job that fills the replica', ['db-1', 'db-2-join-x7'], /has pods for 1 of the 2 instances/],
+  ['its primary, beside an evicted replica', ['db-1', 'db-3'], /has pods for 1 of the 2 instances/],
   ['both', ['db-1', 'db-2'], /^$/],
 ])('a database of two instances runs %s', async (_, names, text) => {
   const pods = names.map((name) => ({
     ...readyPod(name),
+    ...(name === 'db-3' && { status: { phase: 'Failed' } }),
     spec: { volumes: [{ persistentVolumeClaim: { claimName: name.slice(0, 4) } }] },
   }));
-  const objects = [...pods, ...['db-1', 'db-1-wal', 'db-2'].map((name) => claimObject({ name }))];
+  const objects = [...pods, ...['db-1', 'db-1-wal', 'db-2', 'db-3'].map((name) => claimObject({ name }))];
   const cluster = {
     apiVersion: 'postgresql.cnpg.io/v1',
     kind: 'Cluster',

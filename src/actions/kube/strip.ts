@@ -71,7 +71,7 @@ const BY_KIND: Readonly<Record<string, (object: KubeObject, written: KubeObject)
   },
 };
 
-/** Clients may know a Service by an address that a person chose. An export shows by its uid, or by `clusterIPs`, where the server repeats the address. */
+/** Clients may know a Service by an address that a person chose. An export has a uid, or repeats the address in `clusterIPs`. */
 function isAddressChosen(service: KubeObject): boolean {
   const address = textAt(service, 'spec', 'clusterIP');
   const { uid, resourceVersion, annotations = {} } = service.metadata;
