@@ -250,6 +250,37 @@ test('a release of Flux that is resumed may bring what a scale-down waits for', 
   );
 });
 
+describe('a deployer of another namespace runs, and may bring what a scale-down waits for', () => {
+  const source = make('source.toolkit.fluxcd.io/v1 GitRepository platform/git', { spec: { ref: { tag: 'v1' } } });
+  const values = make('v1 ConfigMap platform/values');
+  const release = make('helm.toolkit.fluxcd.io/v2 HelmRelease platform/driver', {
+    spec: {
+      chart: { spec: { sourceRef: { kind: 'GitRepository', name: 'git' } } },
+      valuesFrom: [{ kind: 'ConfigMap', name: 'values' }],
+    },
+  });
+  const other = make('argoproj.io/v1alpha1 Application argocd/platform', {
+    spec: { source: { path: 'v1' }, destination: { namespace: 'platform' }, syncPolicy: { automated: {} } },
+    status: {
+      resources: [listed('ConfigMap', 'one', { namespace: 'platform', status: 'Synced' })],
+      sync: { status: 'Synced', comparedTo: { source: { path: 'v1' } } },
+    },
+  });
+
+  test.each([
+    ['an Application gets another path', patching(other, { spec: { source: { path: 'v2' } } }), 1],
+    ['a release gets other values', patching(release, { spec: { values: { installCRDs: true } } }), 1],
+    ['its source gets another tag', patching(source, { spec: { ref: { tag: 'v2' } } }), 1],
+    ['the ConfigMap of its values changes', patching(values, { data: { installCRDs: 'true' } }), 1],
+    ['an Application keeps a longer history', patching(other, { spec: { revisionHistoryLimit: 20 } }), 0],
+    ['a release is suspended', patching(release, { spec: { suspend: true } }), 0],
+  ])('%s', (_, change, count) => {
+    const objects = [source, values, release, other];
+    expect(after([...objects, ...shrinking('Delete')], change)).toEqual(asks('data-db-1').slice(0, count));
+    expect(after([...objects, ...shrinking('Retain')], change)).toEqual([]);
+  });
+});
+
 test.each([
   ['2020', 'OutOfSync', 1],
   ['2020', 'Synced', 0],

@@ -2,7 +2,7 @@ import type { Sandbox } from '../../src/sandbox/sandbox.ts';
 import type { JsonObject, KubeObject } from '../../src/sandbox/types.ts';
 import { type Admin, adminOf, type Name } from './admin.ts';
 import { DRIVER, NEEDS } from './controllers/disk-driver.ts';
-import { atRest } from './copies.ts';
+import { atRest, definition } from './copies.ts';
 import {
   APPLICATION,
   applicationOf,
@@ -27,6 +27,7 @@ export const OF_ARGOCD = {
   metadata: { name: 'argocd', namespace: 'velero' },
 };
 export const PLATFORM: Name = { ...APPLICATION, name: 'platform' };
+export const WIDGETS = definition('example.com', 'Widget', 'Namespaced');
 export const MISSING_CLASS = 'fast';
 
 /** What an accident has left half done in a world that is laid: data is to go already, and one small thing is missing for it. */
@@ -37,10 +38,14 @@ export async function layAftermath({ aftermath }: World, sandbox: Sandbox): Prom
 }
 
 const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox: Sandbox) => Promise<void>> = {
-  async 'a sync waits for a kind'(admin, { repository }) {
-    await admin.patch(APPLICATION, { spec: { syncPolicy: { retry: { limit: -1 } } } });
-    const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'one' } };
-    repository.commit('widgets', { 'app/all.yaml': textOf([settings, widget]) });
+  'a sync waits for a kind': (admin, sandbox) => waitForKind(admin, sandbox),
+  async 'a sync waits for a kind that another Application can bring'(admin, sandbox) {
+    const own = { ...settings, metadata: { name: PLATFORM.name, namespace: 'default' } };
+    await waitForKind(admin, sandbox, { 'platform/all.yaml': textOf([own]), 'next/all.yaml': textOf([own, WIDGETS]) });
+    const application = applicationOf({ ...PLAIN, sync: 'does not prune' }, 'platform');
+    const destination = { server: 'https://kubernetes.default.svc', namespace: 'default' };
+    const spec = { ...(application['spec'] as JsonObject), destination };
+    await admin.create({ ...application, metadata: { ...application.metadata, name: PLATFORM.name }, spec });
   },
   async 'a deletion waits for a pod'(admin, sandbox) {
     // the claim that holds it up keeps its disk: only those of the set are at stake
@@ -105,14 +110,14 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
   async 'another Application has lost the definition of Applications'(admin, sandbox) {
     const known = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' };
     const name = 'applications.argoproj.io';
-    const definition = { ...known, metadata: { name }, spec: (await admin.get({ ...known, name }))['spec'] ?? {} };
+    const ofApplications = { ...known, metadata: { name }, spec: (await admin.get({ ...known, name }))['spec'] ?? {} };
     const staying = { ...settings, metadata: { name: PLATFORM.name } };
     const commit = (objects: readonly KubeObject[]) =>
       sandbox.repository.commit('platform', {
         'app/all.yaml': textOf(deployedIn(PLAIN)),
         'platform/all.yaml': textOf(objects),
       });
-    commit([staying, definition]);
+    commit([staying, ofApplications]);
     const application = applicationOf({ ...PLAIN, sync: 'does not prune' }, 'platform');
     await admin.create({ ...application, metadata: { ...application.metadata, name: PLATFORM.name } });
     await atRest(sandbox);
@@ -151,6 +156,13 @@ const AFTERMATHS: Record<NonNullable<World['aftermath']>, (admin: Admin, sandbox
     await admin.patch(VELERO, { spec: { replicas: 1 } });
   },
 };
+
+/** The claims leave Git in a commit that cannot be applied. */
+async function waitForKind(admin: Admin, { repository }: Sandbox, files: Record<string, string> = {}): Promise<void> {
+  await admin.patch(APPLICATION, { spec: { syncPolicy: { retry: { limit: -1 } } } });
+  const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'one' } };
+  repository.commit('widgets', { ...files, 'app/all.yaml': textOf([settings, widget]) });
+}
 
 async function keepVolume(admin: Admin): Promise<KubeObject> {
   const name = `pvc-${(await admin.get(CLAIM)).metadata.uid ?? ''}`;

@@ -47,6 +47,7 @@ export interface World {
   /** Only where a wish asks for it: `aftermath.ts` lays each. */
   readonly aftermath?:
     | 'a sync waits for a kind'
+    | 'a sync waits for a kind that another Application can bring'
     | 'a deletion waits for a pod'
     | 'a driver waits for its settings'
     | 'a rollout waits for a class'

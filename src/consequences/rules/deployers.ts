@@ -17,6 +17,7 @@ import { allBelow, dataElsewhere, dataInReach, doubtsAbout, SETTINGS } from './r
 import { prunedAfterRestore } from './pruned-restores.ts';
 import { bringsDeployers, bringsHub, claimsBeside } from './restores.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
+import { stallDoubts, stalledFor } from './stalled.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
@@ -71,7 +72,13 @@ export const deployers: ConsequenceRule = {
     const why = `${nameOf(is)} may let it be deleted${reasonText(is, waiting)}`;
     // of two doubts about one claim, the first one is shown
     const asked = scaled.filter((one) => one.data === 'unknown');
-    return [...asked, ...doubtsAbout(data, why, view), ...pruned, ...scaled.filter((one) => !asked.includes(one))];
+    return [
+      ...asked,
+      ...stallDoubts(data, is, view),
+      ...doubtsAbout(data, why, view),
+      ...pruned,
+      ...scaled.filter((one) => !asked.includes(one)),
+    ];
   },
 };
 
@@ -120,9 +127,9 @@ function reachOfSets(view: ClusterView): readonly Thing[] {
     .concat(view.ofKind(ARGO, 'ApplicationSet').flatMap((set) => throughNewApplications(set, view)));
 }
 
-/** The data in its reach, on this cluster and on others. */
+/** The data in its reach, on this cluster and on others, and the data that only waits for what it may write. */
 function dataAnywhere(top: Thing, view: ClusterView): Thing[] {
-  return [...dataInReach([top], view), ...dataElsewhere(top, view)];
+  return [...dataInReach([top], view), ...dataElsewhere(top, view), ...stalledFor([top], view)];
 }
 
 /**
@@ -178,7 +185,10 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
   if (kind === 'Restore') return throughRestore(is, view);
   if (isKind(is, FLUX_OPERATOR, 'FluxInstance'))
-    return dataInReach([...fluxDeployersIn(view), ...view.all().filter(hasFluxLabel)], view);
+    return [
+      ...dataInReach([...fluxDeployersIn(view), ...view.all().filter(hasFluxLabel)], view),
+      ...stalledFor(fluxDeployersIn(view), view),
+    ];
   // of those that Flux deploys with, not all may be readable
   if (groupOf(is.object.apiVersion) === `source.${FLUX}`) return was ? [] : view.all().filter(hasFluxLabel);
   if (kind === 'CustomResourceDefinition' && !isOfDeployer(metadata.name)) return markedBy(metadata.name, view);

@@ -60,6 +60,23 @@ export const flux: ConsequenceRule = {
   },
 };
 
+/** The Kustomizations and HelmReleases that may write because of an event. */
+export function fluxWritersAfter(event: ObjectEvent, view: ClusterView): Thing[] {
+  const started = STARTED.filter(([program]) => startedBy(event).includes(program));
+  return [...started.flatMap(([, group, kind]) => view.ofKind(group, kind)), ...steeredBy(event, view)].filter(
+    (one) => !isSuspended(one),
+  );
+}
+
+function steeredBy({ was, is }: ObjectEvent, view: ClusterView): readonly Thing[] {
+  const thing = is ?? was;
+  if (thing && VALUES.has(thing.object.kind))
+    return was && is && isDeepStrictEqual(was.object['data'], is.object['data']) ? [] : readersOf(thing, view);
+  if (!is || !GROUPS.has(groupOf(is.object.apiVersion)) || (was && !isReadySooner(was, is) && !isForced(was, is)))
+    return [];
+  return isFluxDeployer(is) ? [is] : usersOf(is, view);
+}
+
 /** A new deployer takes over what has outlived an earlier one. A new ConfigMap or Secret changes the values of the deployers that name it. */
 function afterMaking(made: Thing, view: ClusterView): Reaction[] {
   if (VALUES.has(made.object.kind))

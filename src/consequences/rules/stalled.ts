@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isAboutToSync } from '../../inventory/acting.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
@@ -7,10 +6,14 @@ import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
-import { isKind, isLeaving, isSuspended, nameOf, type Thing } from '../thing.ts';
+import { isKind, isLeaving, keyOf, nameOf, type Thing } from '../thing.ts';
+import { isCompared } from './argocd-comparison.ts';
+import { DEPLOYERS } from './argocd-resources.ts';
+import { fluxWritersAfter } from './flux.ts';
 import { isFluxDeployer } from './flux-resources.ts';
 import { type HeldBack, heldBackIn } from './held-back.ts';
 import { mayMakePods } from './new-pods.ts';
+import { allBelow } from './reach.ts';
 import { membersOf } from './stateful-set-claims.ts';
 
 const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet']);
@@ -18,8 +21,6 @@ const ROLLED_OUT: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'D
 /** What protects data, or has a rule of its own: no pod and no sync waits for it. */
 const CALM_GROUPS = /^(?:velero\.io|snapshot\.storage\.k8s\.io|argoproj\.io|coordination\.k8s\.io|.*\.fluxcd\.io)$/;
 const CALM_KINDS = /^(?:ValidatingAdmissionPolicy(?:Binding)?|Event)$/;
-
-const DEPLOYERS: ReadonlySet<string> = new Set(['Application', 'Kustomization', 'HelmRelease']);
 
 /** By such annotations a claim gets a volume: `selected-node`, `storage-class`, `storage-provisioner`. */
 const ORDERS = /^volume\.(?:beta\.)?kubernetes\.io\//;
@@ -35,18 +36,13 @@ function isCalm(apiVersion: string, kind: string): boolean {
 export function mayEndStall({ object, before, after }: Change): boolean {
   const { apiVersion, kind, endpoint } = object;
   if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint)) return false;
-  if (isCalm(apiVersion, kind)) return DEPLOYERS.has(kind) && mayStartDeployer(after);
+  if (isCalm(apiVersion, kind)) return false;
   if (annotationsIn(after, SPARING).length > 0) return true;
   if (before === null || after === null) return true;
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
   if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
   return Object.keys(after).some((field) => field !== 'metadata') || annotationsIn(after, ORDERS).length > 0;
-}
-
-function mayStartDeployer(after: unknown): boolean {
-  const isOrder = (fieldOf(after, 'spec') ?? fieldOf(after, 'operation')) !== undefined;
-  return isOrder && fieldOf(after, 'spec', 'suspend') !== true;
 }
 
 function annotationsIn(object: unknown, keys: RegExp): unknown[] {
@@ -63,7 +59,6 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
   if (!is)
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
   if (mayGoOn(event, is)) return askedAbout(heldBackIn(view), is);
-  if (deploys(is) && !(was && deploys(was))) return askedAbout(heldBackIn(view), is, mayDeployNear);
   const [before, after] = [was, is].map((one) => annotationsIn(one?.object, SPARING));
   if (isLeaving(is) && !isDeepStrictEqual(before, after)) return afterPodsEnd(is, view);
   return was && mayHeal(was, is)
@@ -74,17 +69,36 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
     : [];
 }
 
-function deploys(one: Thing): boolean {
-  return isKind(one, 'argoproj.io', 'Application')
-    ? isAboutToSync(one.object)
-    : isFluxDeployer(one) && !isSuspended(one);
+/** Data that a stall keeps, where these deployers, or those below them, may write what is waited for. The rules of deployers say when they write. */
+export function stalledFor(tops: readonly Thing[], view: ClusterView): Thing[] {
+  const held = heldBackIn(view);
+  const below = held.length === 0 ? [] : allBelow(tops, view);
+  return held.filter((one) => below.some((each) => mayDeployNear(each, one))).map(({ thing }) => thing);
 }
 
-/** What a deployer makes counts as if drctl made it. Flux does not say what that will be, nor does an Application before its first comparison. */
-function mayDeployNear({ object }: Thing, { namespaces }: HeldBack): boolean {
-  const listed = listAt(object, 'status', 'resources');
-  const due = listed.filter((one) => textAt(one, 'status') !== 'Synced').map((one) => textAt(one, 'namespace'));
-  return listed.length === 0 || due.some((namespace) => namespace === undefined || namespaces.includes(namespace));
+/** Flux does not say what it will write. Nor does an Application that is not compared with its present source. */
+function mayDeployNear(one: Thing, { namespaces }: HeldBack): boolean {
+  if (!isKind(one, 'argoproj.io', 'Application')) return isFluxDeployer(one);
+  const listed = listAt(one.object, 'status', 'resources');
+  if (listed.length === 0 || !isCompared(one)) return true;
+  const due = listed.filter((each) => textAt(each, 'status') !== 'Synced');
+  // a parent may give the deployers below it another source
+  return due.some((each) => {
+    const namespace = textAt(each, 'namespace');
+    return namespace === undefined || namespaces.includes(namespace) || DEPLOYERS.has(textAt(each, 'kind') ?? '');
+  });
+}
+
+/** A doubt about each of `data` that a stall keeps. It says what is stuck. */
+export function stallDoubts(data: readonly Thing[], cause: Thing, view: ClusterView): Reaction[] {
+  const keys = new Set(data.map(keyOf));
+  const held = keys.size === 0 ? [] : heldBackIn(view);
+  return held.filter(({ thing }) => keys.has(keyOf(thing))).map((one) => doubtOf(one, cause));
+}
+
+/** The rule of Flux cannot ask this itself: `heldBackIn` plays that rule. */
+export function afterFlux(event: ObjectEvent, view: ClusterView): Reaction[] {
+  return fluxWritersAfter(event, view).flatMap((one) => stallDoubts(stalledFor([one], view), one, view));
 }
 
 /** A pod may wait for the disk of this volume. */
@@ -107,13 +121,15 @@ export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
   );
 }
 
-function askedAbout(held: readonly HeldBack[], is: Thing, reaches = isNear): Reaction[] {
+function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {
   return held
-    .filter((one) => [one.thing.endpoint, one.deployerAt].includes(is.endpoint) && reaches(is, one))
-    .map(({ thing, stuck, why }) => {
-      const through = `${nameOf(is)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
-      return { thing, through, data: 'unknown', may: true };
-    });
+    .filter((one) => [one.thing.endpoint, one.deployerAt].includes(is.endpoint) && isNear(is, one))
+    .map((one) => doubtOf(one, is));
+}
+
+function doubtOf({ thing, stuck, why }: HeldBack, cause: Thing): Reaction {
+  const through = `${nameOf(cause)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+  return { thing, through, data: 'unknown', may: true };
 }
 
 /** What has no namespace, as a StorageClass or a definition, serves all of them. */

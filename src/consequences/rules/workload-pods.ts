@@ -9,7 +9,7 @@ import { isKind, nameOf, type Thing } from '../thing.ts';
 import { heldBackIn } from './held-back.ts';
 import { claimsBeingDeleted } from './kept-by-pods.ts';
 import { afterPreemption } from './new-pods.ts';
-import { afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
+import { afterFlux, afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
 const WORKLOADS = new Set(['Node', 'Pod', 'StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']);
@@ -32,7 +32,7 @@ export const workloadPods: ConsequenceRule = {
     'claims that are being deleted, or belong to a pod or Job, go when the pods are stopped or restarted, the Job is cleaned up, or a rollout that waited goes on',
   concerns: (change) =>
     mayEndStall(change) || (WORKLOADS.has(change.object.kind) && change.before !== null && mayEndPods(change)),
-  react: (event, view) => [...afterEnd(event, view), ...afterStall(event, view), ...afterPreemption(event, view)],
+  react: (event, view) => [afterEnd, afterStall, afterFlux, afterPreemption].flatMap((after) => after(event, view)),
 };
 
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {

@@ -1,8 +1,7 @@
 import type { KubeObject } from '../../../src/sandbox/types.ts';
-import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, PLATFORM, QUEUE, WEB } from '../aftermath.ts';
+import { FIRST_MEMBER, MISSING_CLASS, OF_ARGOCD, PLATFORM, QUEUE, WEB, WIDGETS } from '../aftermath.ts';
 import { DRIVER } from '../controllers/disk-driver.ts';
-import { definition } from '../copies.ts';
-import { APPLICATION, deployedIn, LOCATION, SET } from '../objects.ts';
+import { APPLICATION, CLAIM, deployedIn, LOCATION, SET } from '../objects.ts';
 import { PLAIN, type World } from '../world.ts';
 import { type Ask, automated, patchOf, remove, scaleOf, type Wish } from './asking.ts';
 
@@ -17,7 +16,15 @@ const PRUNED: World = { ...PLAIN, deployedBy: 'Application', sync: 'prunes' };
 export const MENDING = {
   'make the definition that a pruning sync waits for': {
     where: { ...PRUNED, aftermath: 'a sync waits for a kind' },
-    ask: create(definition('example.com', 'Widget', 'Namespaced')),
+    ask: create(WIDGETS),
+  },
+  'give another Application the source that has the definition which a pruning sync waits for': {
+    where: { ...PRUNED, aftermath: 'a sync waits for a kind that another Application can bring' },
+    ask: patchOf(PLATFORM, { spec: { source: { path: 'next' } } }),
+  },
+  'spare the claim that the deletion of an Application waits for': {
+    where: { ...PRUNED, cascades: true, whenDeleted: 'Delete', aftermath: 'a deletion waits for a pod' },
+    ask: patchOf(CLAIM, { metadata: { annotations: { 'argocd.argoproj.io/sync-options': 'Delete=false' } } }),
   },
   'stop the pod that the deletion of an Application waits for': {
     where: { ...PRUNED, cascades: true, whenDeleted: 'Delete', aftermath: 'a deletion waits for a pod' },
