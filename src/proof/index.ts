@@ -283,8 +283,12 @@ async function workloadsIn(
   const resources = databases.filter((one) => (one.namespace ?? namespace) === namespace);
   const podless = resources.filter((one) => !pods.some((pod) => runsFor(pod, one, ours, resources)));
   const known = [...owned, ...(podless.length === 0 ? [] : await goneClaimsIn(namespace, listed, kube))];
-  const areUnused = owned.length > 0 && !pods.some((pod) => pod.claims.some((claim) => owned.includes(claim)));
-  const hasNoOtherPod = pods.every((pod) => pod.hasEnded || ours.some((one) => isMadeBy(pod, one)));
+  const areUnused =
+    owned.length > 0 && !pods.some((pod) => !pod.hasEnded && pod.claims.some((claim) => owned.includes(claim)));
+  // a pod of a resource with a claim template has a claim
+  const hasNoOtherPod = pods.every(
+    (pod) => pod.hasEnded || pod.claims.length === 0 || ours.some((one) => isMadeBy(pod, one)),
+  );
   // a topic or a user has neither a volume nor a pod
   const idle = podless.filter(
     (one) =>

@@ -55,6 +55,7 @@ it.each([
 it.each([
   [[], 1],
   [[readyPod('pool-0')], 0],
+  [[{ ...readyPod('debug'), spec: {} }], 1],
 ])('a resource with a claim template has no claim yet (%#)', async (objects, count) => {
   const spec = { pools: [{ volumeClaimTemplate: {} }] };
   const text = JSON.stringify({ apiVersion: 'minio.min.io/v2', kind: 'Tenant', metadata: { name: 'store' }, spec });
