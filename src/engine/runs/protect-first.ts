@@ -149,5 +149,5 @@ function protectQuestion(
 }
 
 export function missingText(missing: readonly MissingPermission[]): string {
-  return `you may not do what these steps need: ${missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`).join('; ')}`;
+  return `drctl cannot do what these steps need: ${missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`).join('; ')}`;
 }
