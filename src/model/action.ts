@@ -30,6 +30,8 @@ export interface Situation extends Told {
   readonly overrides?: readonly Override[];
   /** The Changes that this step has made since the run last rested: at a question, or between two processes. */
   readonly justDone?: () => readonly Change[];
+  /** All Changes that this step has made in this run. */
+  readonly done?: () => readonly Change[];
   /** The manifests that Changes of this run, or of the runs just before it, have saved. */
   readonly saved?: () => readonly NonNullable<Change['saves']>[];
 }

@@ -62,6 +62,7 @@ export class Bench {
       target: 'sandbox',
       endpoint: 'cluster',
       baseDir: dir,
+      done: () => this.#done,
       justDone: () => this.#done,
       ...(law.isIncident && { impactAt: new Date().toISOString() }),
       ...law.situation,

@@ -22,7 +22,7 @@ import { type Pause, pauseFor, staleNoteItem, WAITS_FOR_PAUSE } from './circle.t
 import { unreadyText } from './controllers.ts';
 import { evidenceOf } from './freeze-evidence.ts';
 import { argoMarkOf } from './parents.ts';
-import { cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
+import { allGone, cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
@@ -138,7 +138,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
   const evidence = [evidenceOf(survey)];
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
-  if (isNone && only === undefined) return nothingMeant(given, survey, elsewhere);
+  if (isNone && only === undefined) return nothingMeant(given, survey, elsewhere, situation);
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
@@ -252,6 +252,7 @@ function nothingMeant(
   { all: everything, argocdNamespace }: Input,
   { all, controllerRuns }: ArgoSurvey,
   elsewhere: readonly string[],
+  situation: Situation,
 ): Planned {
   if (everything && all.length === 0 && controllerRuns)
     return {
@@ -259,6 +260,8 @@ function nothingMeant(
       because: `Argo CD in namespace ${argocdNamespace} has no Application`,
       ...strangersLeft(elsewhere),
     };
+  const gone = allGone(all, situation);
+  if (gone) return gone;
   const none = `namespace ${argocdNamespace} has no Application, and no application controller runs there: is Argo CD in another one?`;
   return {
     effect: 'blocked',

@@ -1,4 +1,5 @@
-import type { Situation } from '../../model/action.ts';
+import { fieldOf } from '../../inventory/fields.ts';
+import type { Planned, Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { hookDoubts, isLeftRunning } from './serving-hooks.ts';
 import type { ApplicationFacts } from './survey.ts';
@@ -42,4 +43,18 @@ export function goneAfterwards(applications: readonly ApplicationFacts[]): strin
   return names.length === 0
     ? undefined
     : `Application ${names.join(', ')} is being deleted, and is gone after this step. What it has deployed stays. Make it again after the recovery`;
+}
+
+/** A freeze finds no Application, because it has ended their deletions. Undefined where it has ended none, or one that it has stopped runs again. */
+export function allGone(there: readonly ApplicationFacts[], { done }: Situation): Planned | undefined {
+  const changes = (done?.() ?? []).filter(({ object }) => object.kind === 'Application');
+  const ended = changes.filter(({ after }) => fieldOf(after, 'metadata', 'finalizers') !== undefined);
+  const runs = there.some(({ acts, uid }) => acts && changes.some(({ object }) => object.uid === uid));
+  if (ended.length === 0 || runs) return undefined;
+  const names = [...new Set(ended.map(({ object }) => object.name))].join(', ');
+  return {
+    effect: 'satisfied',
+    because: `Application ${names} is gone, and deletes nothing more`,
+    mind: `Application ${names} was being deleted, and is gone. Make it again after the recovery`,
+  };
 }

@@ -35,6 +35,8 @@ export interface PlanContext extends Told {
   readonly overridesOf?: (step: string) => readonly Override[];
   /** As `justDone` in `Situation`, by step. */
   readonly justDoneIn?: (step: string) => readonly Change[];
+  /** As `done` in `Situation`, by step. */
+  readonly doneIn?: (step: string) => readonly Change[];
   readonly saved?: Situation['saved'];
 }
 
@@ -132,7 +134,7 @@ export function inputOf(instance: Instance, env: Environment, out: PlanContext):
 }
 
 function situationOf(instance: Instance, out: PlanContext): Situation {
-  const { justDoneIn } = out;
+  const { justDoneIn, doneIn } = out;
   return {
     address: `${out.target}/${instance.id}`,
     target: out.target,
@@ -145,6 +147,7 @@ function situationOf(instance: Instance, out: PlanContext): Situation {
     ...toldOf(out),
     ...(out.overridesOf && { overrides: out.overridesOf(instance.id) }),
     ...(out.saved && { saved: out.saved }),
+    ...(doneIn && { done: () => doneIn(instance.id) }),
     ...(justDoneIn && { justDone: () => justDoneIn(instance.id) }),
   };
 }

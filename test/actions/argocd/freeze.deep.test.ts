@@ -99,6 +99,10 @@ it('stops the deletion of an Application that takes all it has along', async () 
   await until('gone', async () => (await laid?.place.application('shop')) === undefined);
   await sleep(500);
   expect(await shop(laid.place)).toEqual(['a']);
+  expect(await laid.bench.plan()).toMatchObject({
+    effect: 'satisfied',
+    because: 'Application shop is gone, and deletes nothing more',
+  });
 });
 
 it('notices, as a hold, that a parent or a person has switched it on again', async () => {
