@@ -18,7 +18,10 @@ const SERVER_META = [
 ];
 const ANYWHERE = [LAST_APPLIED, 'deployment.kubernetes.io/revision'];
 const TOKEN_TYPE = 'kubernetes.io/service-account-token';
-const PROTECTION = ['kubernetes.io/pvc-protection', 'kubernetes.io/pv-protection'];
+
+/** Kubernetes and its storage drivers set these finalizers where they need them. One from a dump may have nobody who takes it off again. */
+const OF_STORAGE =
+  /^(?:kubernetes\.io\/pvc?-protection$|external-attacher\/|external-provisioner\.volume\.kubernetes\.io\/|snapshot\.storage\.kubernetes\.io\/pvc-as-source-protection$)/;
 
 /** The object as a person would have written it, without the fields that harm a new object (facts 11 and 27). */
 export function strippedOf(object: KubeObject): KubeObject {
@@ -31,7 +34,7 @@ export function strippedOf(object: KubeObject): KubeObject {
 function strippedMeta(object: KubeObject, metadata: KubeObject['metadata']): KubeObject['metadata'] {
   const kept = Object.fromEntries(Object.entries(metadata).filter(([key]) => !SERVER_META.includes(key)));
   const annotations = without(metadata.annotations, annotationsToDrop(object));
-  const finalizers = metadata.finalizers?.filter((finalizer) => !PROTECTION.includes(finalizer));
+  const finalizers = metadata.finalizers?.filter((finalizer) => !OF_STORAGE.test(finalizer));
   delete kept['annotations'];
   delete kept['finalizers'];
   return {

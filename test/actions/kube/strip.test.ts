@@ -19,3 +19,12 @@ it.each([
   };
   expect(JSON.stringify(strippedOf(service)).includes(clusterIP)).toBe(stays);
 });
+
+it.each([
+  ['PersistentVolume', 'external-attacher/ebs-csi-aws-com'],
+  ['PersistentVolume', 'external-provisioner.volume.kubernetes.io/finalizer'],
+  ['PersistentVolumeClaim', 'snapshot.storage.kubernetes.io/pvc-as-source-protection'],
+])('a dumped %s loses %s, and keeps the finalizer of a person', (kind, finalizer) => {
+  const metadata = { name: 'data', finalizers: [finalizer, 'example.com/keep'] };
+  expect(strippedOf({ apiVersion: 'v1', kind, metadata }).metadata.finalizers).toEqual(['example.com/keep']);
+});
