@@ -162,6 +162,14 @@ export class Ec2Cloud implements Cloud, Snapshotter {
     return found;
   }
 
+  /** Moves what is on a disk to storage that EC2 does not know, under this handle, and deletes the disk. */
+  async moveOut(id: string, handle: string): Promise<void> {
+    this.#contents.set(handle, this.content(id));
+    this.#contents.delete(id);
+    await this.detach(id);
+    await this.#ec2.send(new DeleteVolumeCommand({ VolumeId: id }));
+  }
+
   /** Of the volumes that were made here and are still there. */
   get ids(): string[] {
     return [...this.#contents.keys()];
