@@ -60,7 +60,7 @@ describe('Velero deletes a backup', () => {
     expect(after([old, held], patching(held, open))).toEqual(['Backup velero/nightly: unknown, maybe']);
   });
 
-  test('that expires soon, and was kept for a namespace that is still gone: a person is asked', () => {
+  test('that expires soon, and was kept for a namespace: a person is asked', () => {
     const annotations = { 'drctl/held': '{}', 'holder.drctl/0a1b2c3d.shop': '{"by":"prod/storage","for":"shop"}' };
     const held = make('velero.io/v1 BackupStorageLocation velero/default', {
       annotations,
@@ -69,7 +69,18 @@ describe('Velero deletes a backup', () => {
     const open = patching(held, { spec: { accessMode: 'ReadWrite' } });
     const soon = backup('2026-12-18T00:00:00Z');
     expect(after([soon, held], open)).toEqual(['Backup velero/nightly: unknown, maybe']);
-    expect(after([soon, held, make('v1 Namespace shop')], open)).toEqual([]);
+    // it may be back without its data
+    const back = [held, make('v1 Namespace shop')];
+    const daily = (name: string, expiration: string, phase = 'Completed') =>
+      make(`velero.io/v1 Backup velero/${name}`, {
+        labels: { 'velero.io/schedule-name': 'daily' },
+        status: { phase, expiration },
+      });
+    const [first, late] = [daily('first', '2026-12-18T00:00:00Z'), '2027-02-01T00:00:00Z'];
+    expect(after([soon, ...back], open)).toEqual(['Backup velero/nightly: unknown, maybe']);
+    expect(after([first, daily('last', late), ...back], open)).toEqual([]);
+    for (const other of [daily('last', late, 'FailedValidation'), backup(late)])
+      expect(after([first, other, ...back], open)).toEqual(['Backup velero/first: unknown, maybe']);
     expect(after([backup('2027-02-01T00:00:00Z'), held], open)).toEqual([]);
   });
 

@@ -158,25 +158,45 @@ function isHeld({ object }: Thing): boolean {
 
 const WEEK = 7 * 86_400_000;
 
-/** drctl has kept the backups for a namespace that is still gone. Those that expire soon may be all that is left of it. */
+/**
+ * drctl has kept the backups for a namespace. Those that expire soon may be all that is left of it. That the namespace is back says little:
+ * its claims may be gone, or empty. So the last backup of each schedule counts then.
+ */
 function lastCopies(location: Thing, view: ClusterView): Reaction[] {
   const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
-  const gone = Object.values(holdMarksIn(location.object.metadata.annotations))
-    .flatMap((mark) => mark.for ?? [])
-    .filter((namespace) => !there.has(namespace));
-  return backupsIn(location, view).flatMap((thing) => {
-    const included = textsAt(thing.object, 'spec', 'includedNamespaces');
-    const namespace = gone.find((one) => included.length === 0 || included.some((name) => matchesGlob(one, name)));
-    const isSoon = Date.parse(textAt(thing.object, 'status', 'expiration') ?? '') < view.now + WEEK;
-    const through = `it expires within a week, and namespace ${namespace ?? ''} is not back yet`;
-    return namespace !== undefined && isSoon ? [{ thing, through }] : [];
+  const namespaces = Object.values(holdMarksIn(location.object.metadata.annotations)).flatMap((mark) => mark.for ?? []);
+  return namespaces.flatMap((namespace) => {
+    const own = backupsIn(location, view).filter(({ object }) => {
+      const included = textsAt(object, 'spec', 'includedNamespaces');
+      return included.length === 0 || included.some((name) => matchesGlob(namespace, name));
+    });
+    const through = there.has(namespace)
+      ? `it expires within a week, and may be the last copy of the old data of namespace ${namespace}. Check that each claim has its data: drctl volumes`
+      : `it expires within a week, and namespace ${namespace} is not back yet`;
+    return (there.has(namespace) ? lastOfEach(own) : own)
+      .filter((thing) => expiryOf(thing) < view.now + WEEK)
+      .map((thing) => ({ thing, through }));
   });
+}
+
+/** A backup without a schedule stands alone. One that has failed replaces none. */
+function lastOfEach(backups: readonly Thing[]): Thing[] {
+  const bySchedule = Map.groupBy(
+    backups.filter((one) => expiryOf(one) > 0 && !textAt(one.object, 'status', 'phase')?.startsWith('Failed')),
+    (one) => one.object.metadata.labels?.[`${GROUP}/schedule-name`] ?? one,
+  );
+  return [...bySchedule.values()].flatMap((all) => all.toSorted((a, b) => expiryOf(b) - expiryOf(a)).slice(0, 1));
+}
+
+/** In ms since 1970. NaN where it never expires. */
+function expiryOf({ object }: Thing): number {
+  return Date.parse(textAt(object, 'status', 'expiration') ?? '');
 }
 
 function overdue(location: Thing, view: ClusterView, once: string): Reaction[] {
   const through = `it has expired, and Velero deletes it once ${once}`;
   return backupsIn(location, view)
-    .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') <= view.now)
+    .filter((one) => expiryOf(one) <= view.now)
     .map((thing) => ({ thing, through }));
 }
 
