@@ -107,7 +107,9 @@ export async function unfinishedIn(
       if (!bound.has(pv.claim.name)) return [notBack(claim)];
       return old.has(pv.name) ? [`claim ${claim} is on another volume, and its own ${pv.name} waits for it`] : [];
     });
-    const away = namespace === situation.about ? await dataAway(namespace, volumes, world, situation) : [];
+    // in a neighbour that still has claims, one that is gone was most likely deleted on purpose
+    const isHit = namespace === situation.about || bound.size === 0;
+    const away = isHit ? await dataAway(namespace, volumes, world, situation) : [];
     const bare = strays.filter(({ pv, claim }) => !pv && claim.namespace === namespace && !bound.has(claim.name));
     waiting.push(...bare.map(({ claim }) => notBack(`${namespace}/${claim.name}`)));
     waiting.push(...away.flatMap((name) => (bound.has(name) ? [] : notBack(`${namespace}/${name}`))));

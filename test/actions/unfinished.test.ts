@@ -112,3 +112,13 @@ it.each([
   const world = stillWorld({ volumes: [{ ...disk, tags: { ...disk.tags, 'drctl/do-not-delete': mark } }] });
   expect(await waitingAnywhere(world, { target: 'prod' })).toEqual(waiting);
 });
+
+it.each([
+  ['has no claim', [], ['claim shop/db is not recovered yet']],
+  ['runs on other claims', [bound, claim], []],
+])('only a snapshot is left of a claim of a neighbour that %s', async (_, objects, waiting) => {
+  const { tags } = ec2VolumeFor('vol-old', 'db');
+  const snapshots = [ec2Snapshot('snap-1', 'vol-old', { startTime: '2026-11-20T03:00:00Z', tags })];
+  const asking = { impactAt: IMPACT, about: 'blog', target: 'prod', cluster };
+  expect(await unfinishedIn(stillWorld({ objects, snapshots }), ['shop'], asking)).toEqual({ shop: waiting });
+});
