@@ -1,7 +1,9 @@
 import { isActing } from '../inventory/acting.ts';
 import { marksOf } from '../inventory/argocd-marks.ts';
+import { isCustom } from '../inventory/custom-kinds.ts';
 import { applicationOf, stopDeployerText } from '../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { inRecovered } from './applications.ts';
@@ -16,11 +18,14 @@ export async function prunedFindings(
     (one) => isActing(one) && fieldOf(one, 'spec', 'syncPolicy', 'automated', 'prune') === true,
   );
   if (pruning.length === 0) return [];
-  const listed = await inRecovered(namespace, kube, (object) =>
-    pruning
-      .filter((one) => prunes(one, object))
-      .map((by) => ({ by, label: `${object.kind} ${namespace}/${object.metadata.name}` })),
-  );
+  const judged = (object: KubeObject) => {
+    const label = `${object.kind} ${object.kind === 'Namespace' ? '' : `${namespace}/`}${object.metadata.name}`;
+    return pruning.filter((one) => prunes(one, object)).map((by) => ({ by, label }));
+  };
+  const listed = [
+    ...(await holdersOf(namespace, pruning, kube)).flatMap(judged),
+    ...(await inRecovered(namespace, kube, judged)),
+  ];
   const found = Map.groupBy(listed, ({ by }) => by.metadata.name);
   return [...found].map(([name, [first, ...more]]) => ({
     state: 'unseen',
@@ -28,6 +33,24 @@ export async function prunedFindings(
     mayCome: true,
     look: `argocd app diff ${name}`,
   }));
+}
+
+/** What takes claims and workloads along: the Namespace, and the custom resources in it that are listed for pruning. */
+async function holdersOf(namespace: string, pruning: readonly KubeObject[], kube: KubeReader): Promise<KubeObject[]> {
+  const custom = pruning
+    .flatMap((one) => listAt(one, 'status', 'resources'))
+    .filter((one) => fieldOf(one, 'requiresPruning') === true && textAt(one, 'namespace') === namespace)
+    .flatMap((one) => {
+      const [group = '', version = '', kind = '', name = ''] = ['group', 'version', 'kind', 'name'].map((field) =>
+        textAt(one, field),
+      );
+      const apiVersion = `${group}/${version}`;
+      return group !== '' && isCustom(apiVersion, kind) ? { apiVersion, kind, namespace, name } : [];
+    });
+  const found = [{ apiVersion: 'v1', kind: 'Namespace', name: namespace }, ...custom].map(async (one) =>
+    (await kube.resource(one.apiVersion, one.kind)) ? unlessForbidden(kube.get(one), undefined) : undefined,
+  );
+  return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
 /** The mark tells before the next comparison does. It also tells this object from one of its name on another cluster. */

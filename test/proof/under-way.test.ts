@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import type { KubeObject } from '../../src/ports/read-world.ts';
+import { application } from '../consequences/application.ts';
+import { make } from '../consequences/objects.ts';
 import { claim, look, WELL, wrongIn } from './shop.ts';
 
 interface Setting {
@@ -79,4 +81,20 @@ it('a sync that has failed is not said to run', async () => {
   };
   const found = await lookAt({ application: { ...syncs({ selfHeal: true }), status } });
   expect(wrongIn(found).join()).toContain('has failed (Forbidden)');
+});
+
+it.each([
+  ['Namespace shop', 'v1', { version: 'v1', kind: 'Namespace', name: 'shop' }],
+  [
+    'Cluster shop/pg',
+    'postgresql.cnpg.io/v1',
+    { group: 'postgresql.cnpg.io', version: 'v1', kind: 'Cluster', namespace: 'shop', name: 'pg' },
+  ],
+])('the last look sees that the next sync prunes %s', async (label, apiVersion, listed) => {
+  const object = make(`${apiVersion} ${label}`, { labels: { 'app.kubernetes.io/instance': 'shop' } });
+  for (const requiresPruning of [true, false]) {
+    const deployer = application({ resources: [{ ...listed, requiresPruning }] });
+    const found = await look({ ...WELL, objects: [object, deployer, ...(WELL.objects ?? [])] });
+    expect(wrongIn(found).join().includes(`lacked ${label}`)).toBe(requiresPruning);
+  }
 });
