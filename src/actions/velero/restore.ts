@@ -42,6 +42,7 @@ import {
   VELERO_API,
 } from './survey.ts';
 import { SAY_IMPACT, showLine } from '../next.ts';
+import { serverDown } from './server-down.ts';
 import { advisedIn } from './commands.ts';
 
 const LOOKED_AT = [
@@ -79,6 +80,8 @@ interface Seen {
   readonly better: Better;
   readonly exposed: Exposed;
   readonly now: number;
+  /** The warning that Velero does not run. */
+  readonly down: string | undefined;
   /** The namespace to restore. */
   readonly place: KubeObject | undefined;
 }
@@ -192,6 +195,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
       : [],
     exposed: await exposedBy(given, volumes, world, situation),
     now: targetTime(world),
+    down: restore ? undefined : await serverDown(kube, namespace),
   };
 }
 
@@ -222,7 +226,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const told = mayBeUsed
     ? withoutBackup(found, chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now), isUsed, situation)
     : found;
-  return { ...told, ...(lost !== undefined && { lost }) };
+  return { ...told, ...(mayBeUsed && mindOf(told.mind, seen.down)), ...(lost !== undefined && { lost }) };
 }
 
 /** No step before this one makes a named backup any better, so the plan says it before claims are deleted for it. */
