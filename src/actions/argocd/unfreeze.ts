@@ -246,7 +246,7 @@ function byHandOnly(applications: readonly ApplicationFacts[]): { readonly mind?
   if (first === undefined) return {};
   const more = names.length === 1 ? '' : ` and ${names.length - 1} more`;
   return {
-    mind: `Argo CD does not sync Application ${first}${more} by itself, and drctl has no note that it did before. Once it does, it can prune what has left Git, also claims. ${ASK_FIRST}`,
+    mind: `Argo CD does not sync Application ${first}${more} by itself, and drctl does not keep it off. Once it does, it can prune what has left Git, also claims. ${ASK_FIRST}`,
   };
 }
 

@@ -161,7 +161,7 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const held = deployers.map(heldOf);
   const left =
     state === 'suspended'
-      ? mindOf(strangersLeft(elsewhere).mind, remoteLeft(remote), heldAgain(held))
+      ? mindOf(...deployers.map(leavingText), strangersLeft(elsewhere).mind, remoteLeft(remote), heldAgain(held))
       : mindOf(stillOff(held, situation).mind, takenBack(deployers));
   return {
     effect: 'satisfied',
@@ -189,8 +189,10 @@ function suspend(one: FluxFacts, situation: Situation): Item[] {
 
 /** Only a kept volume outlives an uninstall that has begun. */
 function leavingText(one: FluxFacts): string | undefined {
-  if (!one.isLeaving || !one.isBusy) return undefined;
+  if (!one.isLeaving) return undefined;
   const where = one.namespaces.length === 0 ? 'its namespaces' : `namespace ${one.namespaces.join(', ')}`;
+  if (!one.isBusy)
+    return `${labelOf(one)} is being deleted, and waits for its controller. Before you start that, run keep-volumes for ${where}`;
   return `${labelOf(one)} is being deleted, and drctl cannot stop what Flux has begun. To keep the disks, run keep-volumes for ${where} now, with ${alongsideFlags()}`;
 }
 

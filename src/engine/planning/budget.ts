@@ -25,7 +25,7 @@ function refusalOf(changes: readonly Change[], budget: Readonly<Record<string, n
       const objects = used.get(kind) ?? new Set<string>();
       used.set(kind, objects.add(object.uid ?? objectKeyOf(object)));
       const allowed = Object.hasOwn(budget, kind) ? (budget[kind] ?? 0) : 0;
-      if (objects.size > allowed) return overBudget(object, allowed, objects.size);
+      if (objects.size > allowed) return overBudget(change, object, allowed, objects.size);
     }
   return undefined;
 }
@@ -36,11 +36,12 @@ export function deletedBy(change: Change): ObjectRef[] {
   return [...own, ...certainDeletions(change).map(({ object }) => object)];
 }
 
-function overBudget(object: ObjectRef, allowed: number, wanted: number): DrctlError {
+function overBudget(change: Change, object: ObjectRef, allowed: number, wanted: number): DrctlError {
+  const cause = certainDeletions(change).find((one) => one.object === object)?.through;
   return new DrctlError(
     'OverBudget',
     'user',
-    `${labelOf(object)} would be deletion number ${wanted} of kind ${object.kind}; the runbook allows ${allowed}`,
+    `${labelOf(object)} would be deletion number ${wanted} of kind ${object.kind}; the runbook allows ${allowed}${cause === undefined ? '' : `. The cause: ${cause}`}`,
     {
       exit: 'refused',
       nextSteps: [

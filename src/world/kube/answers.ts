@@ -27,9 +27,12 @@ export function isNotFound(answer: KubeAnswer, name: string): boolean {
   return details['name'] === name || details['kind'] === 'namespaces';
 }
 
+/** The API server quotes the whole patched object before it names an unknown field. */
+const WHOLE_OBJECT = /^.*is invalid: patch: Invalid value: ".*": (?=strict decoding error)/s;
+
 function failureOfStatusObject(status: number, object: JsonObject, retryAfter: number | undefined): Failure {
   const message = typeof object['message'] === 'string' ? object['message'] : `${status}`;
-  const failure = failureOfStatus(status, message, retryAfter);
+  const failure = failureOfStatus(status, message.replace(WHOLE_OBJECT, ''), retryAfter);
   // the namespace is being deleted: no lack of permission, and worth another try later (fact 69)
   return hasCause(object, 'NamespaceTerminating') ? { ...failure, trouble: 'conflict' } : failure;
 }

@@ -151,6 +151,10 @@ it('names a release that is being uninstalled, and waits for it', async () => {
     { ready: 0, because: advice },
   ]);
   expect(await plan(leaving(suspended, 'example.com/other'))).toMatchObject({ effect: 'satisfied' });
+  const metadata = { name: 'helm-controller', namespace: 'flux-system' };
+  const stopped = { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { replicas: 0 } };
+  const objects = [leaving(suspended, 'finalizers.fluxcd.io'), stopped];
+  expect(await planIn(fluxReconciliation, SUSPENDED, { objects })).toMatchObject({ effect: 'satisfied', mind: advice });
 });
 
 describe('where Flux is not installed', () => {
