@@ -283,7 +283,7 @@ describe('a deployer of another namespace runs, and may bring what a scale-down 
 
 test.each([
   ['2020', 'OutOfSync', 1],
-  ['2020', 'Synced', 0],
+  ['2020', 'Synced', 1],
   ['2999', 'OutOfSync', 0],
 ])('a backup expires in %s, and a sync finds Velero %s', (year, status, count) => {
   const backup = make('velero.io/v1 Backup velero/old', {

@@ -26,6 +26,16 @@ export function isCompared({ object }: Thing): boolean {
   );
 }
 
+/** An Application whose controller did not run. Its status says what it had deployed, and not what differs now. */
+export function asUncompared(application: Thing): Thing {
+  const { object } = application;
+  const resources = listAt(object, 'status', 'resources')
+    .filter(isJsonObject)
+    .map((one) => ({ ...one, status: 'Unknown' }));
+  const status = { ...(isJsonObject(object['status']) && object['status']), sync: { status: 'Unknown' }, resources };
+  return { ...application, object: { ...object, status } };
+}
+
 /** For an Application that begins to prune while Argo CD cannot compare it. The view has only objects on which data depends; this stands for the others. */
 export function prunedUncompared({ endpoint, object }: Thing): Reaction[] {
   if (textAt(object, 'status', 'sync', 'status') !== 'Unknown') return [];

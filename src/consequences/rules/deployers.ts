@@ -8,7 +8,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
 import { isElsewhere, PLACE } from './argocd-applications.ts';
-import { isAtRest, isCompared, syncs } from './argocd-comparison.ts';
+import { asUncompared, isAtRest, isCompared, syncs } from './argocd-comparison.ts';
 import { throughNewApplications } from './argocd-elsewhere.ts';
 import { claimsElsewhere, isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
@@ -105,7 +105,9 @@ function gitText(one: Thing): string {
 /** Undefined where no program of Argo CD starts. Of sets with lists alone, the rule of ApplicationSets knows what goes. */
 function reachOfStart(event: ObjectEvent, view: ClusterView): readonly Thing[] | undefined {
   if (startsArgocd(event))
-    return view.ofKind(ARGO, 'Application').flatMap((one) => (syncs(one) ? throughSync(one, view) : []));
+    return view
+      .ofKind(ARGO, 'Application')
+      .flatMap((one) => (syncs(one) ? [one, asUncompared(one)].flatMap((each) => throughSync(each, view)) : []));
   return startedBy(event).includes('argocd-applicationset-controller') ? reachOfSets(view) : undefined;
 }
 

@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { alongsideFlags } from '../../model/alongside.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
+import { deployerOf, LAST_APPLIED, writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
@@ -25,7 +27,7 @@ const ARGO = 'argoproj.io';
 
 /**
  * All data that a deployer can delete when it writes these objects from a source that drctl has not read. That is what they deploy or own, at any
- * depth, and every claim and snapshot in their namespaces. No mark spares a claim: a commit can replace it, take its StatefulSet over, or
+ * depth, and every claim, snapshot and expired backup in their namespaces. No mark spares a claim: a commit can replace it, take its StatefulSet over, or
  * start a Job that deletes it.
  */
 export function dataInReach(written: readonly Thing[], view: ClusterView): Thing[] {
@@ -34,51 +36,72 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
   const near = [
     ...view.ofKind('', 'PersistentVolumeClaim'),
     ...view.ofKind('snapshot.storage.k8s.io', 'VolumeSnapshot'),
+    // a sync there may start Velero, or give it its storage, its login or its rights
+    ...view
+      .ofKind('velero.io', 'Backup')
+      .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') <= view.now),
   ];
   const isAnywhere = reached.some((one) => mayWriteAnywhere(one, view));
   const inPlaces = near.filter(
     ({ endpoint, object }) => isAnywhere || places.has(`${endpoint} ${object.metadata.namespace ?? ''}`),
   );
   const waiting = reached.some(deploysPrograms)
-    ? [
-        ...waitingData(view).map(({ thing }) => thing),
-        ...withoutOwners(view).filter(isData),
-        ...expiredBelow(reached, view),
-      ]
+    ? [...waitingData(view).map(({ thing }) => thing), ...withoutOwners(view).filter(isData)]
     : [];
-  return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting, ...reached.flatMap(requestedBy)])];
+  const adopted = isAnywhere || reached.some((one) => hasUnknownSource(one, view)) ? keptAgainstManifest(view) : [];
+  const unlisted = reached.flatMap((one) => [...requestedBy(one), ...openedBy(one, view)]);
+  return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting, ...adopted, ...unlisted])];
 }
 
-/** Somebody may have stopped Velero to keep these. A deployer starts it again, unless it says that its Deployments there are as they should be. */
-function expiredBelow(reached: readonly Thing[], view: ClusterView): Thing[] {
-  const started = new Set(
-    reached.flatMap((one) =>
-      isFluxDeployer(one)
-        ? namespacesOfFlux(one)
-        : listAt(one.object, 'status', 'resources')
-            .filter((each) => textAt(each, 'kind') === 'Deployment' && textAt(each, 'status') !== 'Synced')
-            .flatMap((each) => textAt(each, 'namespace') ?? []),
-    ),
+/** Its status does not tell what its source holds: it is new, has another source, or is not compared. */
+function hasUnknownSource(one: Thing, view: ClusterView): boolean {
+  if (isKind(one, ARGO, 'Application')) return !view.find(one) || !isCompared(one);
+  if (!isFluxDeployer(one)) return false;
+  const [before, after] = [view.find(one), one].map(
+    (each) => each && { ...(each.object['spec'] as object), suspend: null },
   );
-  return view
-    .ofKind('velero.io', 'Backup')
-    .filter(({ object }) => started.has(object.metadata.namespace ?? ''))
-    .filter(({ object }) => Date.parse(textAt(object, 'status', 'expiration') ?? '') <= view.now);
+  return !isDeepStrictEqual(before, after);
+}
+
+/** Kept volumes and contents that came from a manifest which may say Delete. Any source may hold that manifest: a deployer may have a new name. */
+function keptAgainstManifest(view: ClusterView): Thing[] {
+  return [
+    ...view.ofKind('', 'PersistentVolume').filter(({ object }) => writtenBackOf(object)),
+    ...view
+      .ofKind('snapshot.storage.k8s.io', 'VolumeSnapshotContent')
+      .filter(({ object }) => object.metadata.annotations?.[LAST_APPLIED]?.includes('"Delete"') ?? deployerOf(object)),
+  ].filter((one) => isKeptByPolicy(one, view));
+}
+
+/** A storage location that a deployer makes again may hold expired backups which the cluster does not list. */
+function openedBy(deployer: Thing, view: ClusterView): Thing[] {
+  return toBeWritten(deployer)
+    .filter((one) => isKind(one, 'velero.io', 'BackupStorageLocation'))
+    .filter((one) => !view.find(isRemote(deployer) ? { ...one, endpoint: 'cluster' } : one))
+    .map((one) => backupsBehind(one, STORED));
 }
 
 /** A source may hold a request that deletes a backup, from a dump of Velero's namespace for example. No status says which backup. */
 function requestedBy(deployer: Thing): Thing[] {
-  const toMake = listAt(deployer.object, 'status', 'resources')
-    .filter((one) => textAt(one, 'status') !== 'Synced' && fieldOf(one, 'requiresPruning') !== true)
-    .map((one): Thing => ({ ...deployer, object: namedIn(one) }));
-  return [...toMake, ...inventoryOf(deployer)]
+  return toBeWritten(deployer)
     .filter((one) => isKind(one, 'velero.io', 'DeleteBackupRequest'))
-    .map(({ endpoint, object }) => {
-      const metadata = { ...object.metadata, name: `${REQUESTED}${object.metadata.name}` };
-      return { endpoint, object: { ...object, kind: 'Backup', metadata } };
-    });
+    .map((one) => backupsBehind(one, REQUESTED));
 }
 
+function toBeWritten(deployer: Thing): Thing[] {
+  const due = listAt(deployer.object, 'status', 'resources')
+    .filter((one) => textAt(one, 'status') !== 'Synced' && fieldOf(one, 'requiresPruning') !== true)
+    .map((one): Thing => ({ ...deployer, object: namedIn(one) }));
+  return [...due, ...inventoryOf(deployer)];
+}
+
+/** Stands for backups whose names are not known. */
+function backupsBehind({ endpoint, object }: Thing, prefix: string): Thing {
+  const metadata = { ...object.metadata, name: `${prefix}${object.metadata.name}` };
+  return { endpoint, object: { ...object, kind: 'Backup', metadata } };
+}
+
+const STORED = '* of location ';
 const REQUESTED = '* of request ';
 
 const PROGRAMS = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'CustomResourceDefinition']);
@@ -156,12 +179,12 @@ export function doubtsAbout(data: readonly Thing[], why: string, view: ClusterVi
 
 function writtenBackText({ object }: Thing): string {
   if (object.kind === 'VolumeSnapshotContent')
-    return 'The manifest of this content is in Git, and its deletionPolicy is written back from there. Check that Git says Retain: with Delete, the snapshot is no longer kept';
+    return 'This content has a manifest. If that is in Git, its deletionPolicy is written back from there. Check that Git says Retain: with Delete, the snapshot is no longer kept';
   const isReleased = textAt(object, 'status', 'phase') === 'Released';
   const then = isReleased
     ? 'its claim is gone, so with Delete its disk is deleted AT ONCE'
     : 'with Delete, the disk is no longer kept';
-  return `The manifest of this volume is in Git, and its policy is written back from there. Check that Git says Retain: ${then}`;
+  return `This volume has a manifest. If that is in Git, its policy is written back from there. Check that Git says Retain: ${then}`;
 }
 
 /** So many namespaces stand in a sentence. */
@@ -187,6 +210,8 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
   const { kind, metadata } = data.object;
   if (metadata.name.startsWith(REQUESTED))
     return 'Git has that DeleteBackupRequest, and Velero deletes the backup with its snapshots. Take the request out of Git first';
+  if (metadata.name.startsWith(STORED))
+    return 'Git has that storage location, and drctl does not see it here. Velero deletes the expired backups in its bucket, unless Git says accessMode: ReadOnly';
   if (view.find(data) === undefined)
     return metadata.name.startsWith('*')
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
