@@ -174,6 +174,9 @@ test('so does a claim that is made anew, a sync that makes it, and a restore tha
   ]);
 });
 
+/** A new source may also hold an export of the Released volume. */
+const EXPORTED = 'PersistentVolume old-data-db-0: unknown, maybe';
+
 test('so does whatever deploys by itself from now on: it was let go, taken back from a hold, or made', () => {
   const app = (automated: JsonObject | null) =>
     make('argoproj.io/v1alpha1 Application argocd/shop', {
@@ -183,7 +186,7 @@ test('so does whatever deploys by itself from now on: it was let go, taken back 
   const APP = ['Application argocd/shop: empties'];
   const shop = [make('v1 Namespace shop'), released('data-db-0')];
   expect(after([...shop, app(null)], patching(app(null), goesOn))).toEqual(APP);
-  expect(after(shop, applying(app({}), true))).toEqual(APP);
+  expect(after(shop, applying(app({}), true))).toEqual([...APP, EXPORTED]);
   expect(after(shop, applying(app(null), true))).toEqual([]);
   expect(after([make('v1 Namespace shop'), app(null)], patching(app(null), goesOn))).toEqual([]);
 
@@ -246,9 +249,10 @@ test('so does a deployer that is started, and a set of Applications that deploy 
   expect(after([released('data-db-0')], applying(teams('shop'), true))).toEqual([
     'Application argocd/* of teams: empties',
     ...MAKES,
+    EXPORTED,
   ]);
-  expect(after([released('data-db-0')], applying(teams('{{team}}'), true))).toEqual(MAKES);
-  expect(after([released('data-db-0')], applying(teams('wiki'), true))).toEqual([]);
+  expect(after([released('data-db-0')], applying(teams('{{team}}'), true))).toEqual([...MAKES, EXPORTED]);
+  expect(after([released('data-db-0')], applying(teams('wiki'), true))).toEqual([EXPORTED]);
 });
 
 test.each([

@@ -75,3 +75,33 @@ test.each([
   const world = [controller, deploying({ ...resource, status: 'Synced' }), ...objects];
   expect(after(world, scaling(controller, 0, 1))).toEqual(found);
 });
+
+describe('a kept volume is Released', () => {
+  const volume = (annotations: Record<string, string>) =>
+    claimed('uploads', 'Retain')
+      .filter((one) => one.kind === 'PersistentVolume')
+      .map((one) => ({
+        ...one,
+        metadata: { ...one.metadata, annotations: { ...one.metadata.annotations, ...annotations } },
+        status: { phase: 'Released' },
+      }));
+  const sync = { operation: { sync: {} } };
+
+  test('another source may hold an export of it', () => {
+    const platform = deploying(listed('ConfigMap', 'one', { namespace: 'platform' }));
+    const world = [platform, ...volume({})];
+    expect(after(volume({}), applying(platform, true))).toHaveLength(1);
+    expect(after(world, patching(platform, { spec: { source: { path: 'export' } } }))).toHaveLength(1);
+    expect(after(world, patching(platform, sync))).toEqual([]);
+  });
+
+  test.each([
+    ['OutOfSync', 1],
+    ['Synced', 0],
+  ])('a parent whose child is %s may point that at its manifest', (status, count) => {
+    const child = make('argoproj.io/v1alpha1 Application argocd/child', { status: { sync: { status: 'Synced' } } });
+    const parent = deploying(listed('Application', 'child', { group: 'argoproj.io', namespace: 'argocd', status }));
+    const world = [parent, child, ...volume(applied({ persistentVolumeReclaimPolicy: 'Delete' }))];
+    expect(after(world, patching(parent, sync))).toHaveLength(count);
+  });
+});

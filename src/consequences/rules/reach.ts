@@ -21,7 +21,7 @@ import {
 } from './flux-resources.ts';
 import { withoutOwners } from './garbage-collector.ts';
 import { volumesOf } from './operators.ts';
-import { waitingData } from './waiting-data.ts';
+import { isReleased, waitingData } from './waiting-data.ts';
 
 const ARGO = 'argoproj.io';
 
@@ -48,25 +48,36 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
   const waiting = reached.some(deploysPrograms)
     ? [...waitingData(view).map(({ thing }) => thing), ...withoutOwners(view).filter(isData)]
     : [];
-  const adopted = isAnywhere || reached.some((one) => hasUnknownSource(one, view)) ? keptAgainstManifest(view) : [];
+  const isNew = reached.some((one) => hasNewSource(one, view));
+  const adopted = isNew || isAnywhere || reached.some(isListStale) ? keptAgainstManifest(view, isNew) : [];
   const unlisted = reached.flatMap((one) => [...requestedBy(one), ...openedBy(one, view)]);
   return [...new Set([...reached.filter(isData), ...inPlaces, ...waiting, ...adopted, ...unlisted])];
 }
 
-/** Its status does not tell what its source holds: it is new, has another source, or is not compared. */
-function hasUnknownSource(one: Thing, view: ClusterView): boolean {
-  if (isKind(one, ARGO, 'Application')) return !view.find(one) || !isCompared(one);
-  if (!isFluxDeployer(one)) return false;
+/** A deployer that is made, or whose source or settings change. To switch it on or off does not count. */
+function hasNewSource(one: Thing, view: ClusterView): boolean {
+  if (!isKind(one, ARGO, 'Application') && !isFluxDeployer(one)) return false;
   const [before, after] = [view.find(one), one].map(
-    (each) => each && { ...(each.object['spec'] as object), suspend: null },
+    (each) => each && { ...(each.object['spec'] as object), suspend: null, syncPolicy: null },
   );
   return !isDeepStrictEqual(before, after);
 }
 
-/** Kept volumes and contents that came from a manifest which may say Delete. Any source may hold that manifest: a deployer may have a new name. */
-function keptAgainstManifest(view: ClusterView): Thing[] {
+/** An Application that is not compared, or a parent that may give a deployer below it another source. */
+function isListStale(one: Thing): boolean {
+  return (
+    (isKind(one, ARGO, 'Application') && !isCompared(one)) ||
+    toBeWritten(one).some(({ object }) => DEPLOYERS.has(object.kind))
+  );
+}
+
+/**
+ * Kept volumes and contents that came from a manifest which may say Delete. Any source may hold that manifest: a deployer may have a new name.
+ * A source that `isNew` may also hold an export of any volume, and one that is Released would go at once.
+ */
+function keptAgainstManifest(view: ClusterView, isNew: boolean): Thing[] {
   return [
-    ...view.ofKind('', 'PersistentVolume').filter(({ object }) => writtenBackOf(object)),
+    ...view.ofKind('', 'PersistentVolume').filter((one) => writtenBackOf(one.object) ?? (isNew && isReleased(one))),
     ...view
       .ofKind('snapshot.storage.k8s.io', 'VolumeSnapshotContent')
       .filter(({ object }) => object.metadata.annotations?.[LAST_APPLIED]?.includes('"Delete"') ?? deployerOf(object)),
@@ -177,14 +188,13 @@ export function doubtsAbout(data: readonly Thing[], why: string, view: ClusterVi
   ].map((one) => ({ ...one, data: 'unknown', may: true }));
 }
 
-function writtenBackText({ object }: Thing): string {
-  if (object.kind === 'VolumeSnapshotContent')
-    return 'This content has a manifest. If that is in Git, its deletionPolicy is written back from there. Check that Git says Retain: with Delete, the snapshot is no longer kept';
-  const isReleased = textAt(object, 'status', 'phase') === 'Released';
-  const then = isReleased
+function writtenBackText(kept: Thing): string {
+  if (kept.object.kind === 'VolumeSnapshotContent')
+    return 'If Git has a manifest of this content, its deletionPolicy is written back from there. Check that Git says Retain: with Delete, the snapshot is no longer kept';
+  const then = isReleased(kept)
     ? 'its claim is gone, so with Delete its disk is deleted AT ONCE'
     : 'with Delete, the disk is no longer kept';
-  return `This volume has a manifest. If that is in Git, its policy is written back from there. Check that Git says Retain: ${then}`;
+  return `If Git has a manifest of this volume, its policy is written back from there. Check that Git says Retain: ${then}`;
 }
 
 /** So many namespaces stand in a sentence. */
