@@ -24,12 +24,14 @@ export interface ClaimSources {
   readonly impactAt?: string;
 }
 
-/** Every claim that should be there again, by name; what a manifest asks for wins over a bare name. */
+/** Every claim that should be there again, by name; its own manifest wins over a claim template, and that over a bare name. */
 export function expectedClaimsOf(sources: ClaimSources, manifests: readonly KubeObject[]): ExpectedClaim[] {
   const { namespace } = sources;
   const named = [...(sources.claims ?? []), ...ordinalNames(sources.statefulSets ?? {})];
   const claims = new Map<string, ExpectedClaim>(named.map((name) => [name, { namespace, name }]));
-  for (const claim of manifests.flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
+  // once more for claims alone, so that the order of the files decides nothing
+  const own = manifests.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+  for (const claim of [...manifests, ...own].flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
     claims.set(claim.name, claim);
   for (const claim of sources.further ?? []) if (!claims.has(claim.name)) claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
