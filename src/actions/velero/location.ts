@@ -7,6 +7,7 @@ import type { ReadWorld } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type Held, heldAgain, holdItems, leftHeld, releaseItems, releaseWords, stillOff } from '../held-field.ts';
+import { serverDown } from './server-down.ts';
 import {
   type BackupFacts,
   backupsIn,
@@ -32,6 +33,8 @@ interface Seen {
   readonly locations: readonly LocationFacts[];
   /** Backups that Velero still writes. Empty unless a location is about to become read-only. */
   readonly unfinished: readonly BackupFacts[];
+  /** The warning that Velero does not run. Only where backups are to go on. */
+  readonly down: string | undefined;
   readonly only?: readonly string[];
 }
 
@@ -60,7 +63,13 @@ export const veleroLocation = defineAction<ReadWorld, Input, Seen | undefined>({
     const locations = await locationsIn(kube, veleroNamespace);
     const closes = state === 'read-only' && locations.some(({ accessMode }) => accessMode !== 'ReadOnly');
     const backups = closes ? await backupsIn(kube, veleroNamespace) : [];
-    return { locations, unfinished: backups.filter(({ phase }) => isUnfinishedBackup(phase)), ...(only && { only }) };
+    const down = state === 'as-before' ? await serverDown(kube, veleroNamespace) : undefined;
+    return {
+      locations,
+      down,
+      unfinished: backups.filter(({ phase }) => isUnfinishedBackup(phase)),
+      ...(only && { only }),
+    };
   },
   plan: (given, seen, situation) => (seen ? plan(given, seen, situation) : withoutVelero(given)),
 });
@@ -84,7 +93,7 @@ function withoutVelero({ state }: Input): Planned {
   return state === 'read-only' ? { ...NOT_INSTALLED, mind } : NOT_INSTALLED;
 }
 
-function plan(given: Input, { locations, unfinished, only }: Seen, situation: Situation): Planned {
+function plan(given: Input, { locations, unfinished, down, only }: Seen, situation: Situation): Planned {
   const chosen = locations.filter(({ name }) => given.names?.includes(name) ?? true);
   const missing = (given.names ?? []).filter((name) => !locations.some((one) => one.name === name));
   if (only === undefined && (chosen.length === 0 || missing.length > 0))
@@ -129,7 +138,7 @@ function plan(given: Input, { locations, unfinished, only }: Seen, situation: Si
   const because =
     given.state === 'read-only' ? 'are read-only' : `are as drctl found them${leftHeld(chosen.map(heldOf), situation)}`;
   const held = chosen.map(heldOf);
-  const left = given.state === 'read-only' ? mindOf(heldAgain(held)) : stillOff(held, situation);
+  const left = given.state === 'read-only' ? mindOf(heldAgain(held)) : mindOf(stillOff(held, situation).mind, down);
   return { effect: 'satisfied', because: `${chosen.length} storage locations ${because}`, ...left };
 }
 

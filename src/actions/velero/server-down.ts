@@ -3,14 +3,14 @@ import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
 /**
- * A warning for the plan, where the Deployment of Velero has no ready pod. Its storage locations still say Available then.
+ * A warning, where the Deployment of Velero has no ready pod. Its storage locations still say Available then.
  * Undefined where it runs, or where no such Deployment can be seen.
  */
 export async function serverDown(kube: KubeReader, namespace: string): Promise<string | undefined> {
   const servers = (await unlessForbidden(kube.list('apps/v1', 'Deployment', { namespace }), [])).filter(isServer);
   return servers.length === 0 || servers.some((one) => (numberAt(one, 'status', 'readyReplicas') ?? 0) > 0)
     ? undefined
-    : `Velero has no ready pod, so a restore would wait. Make its storage read-only before you start it, or old backups expire. See why: kubectl get deployments,pods -n ${namespace}`;
+    : `Velero has no ready pod, so it makes no backup and no restore. Once it runs, it deletes expired backups, unless their storage is read-only. See why: kubectl get deployments,pods -n ${namespace}`;
 }
 
 /** `velero install`, the Helm chart and OADP all give the container this name. */

@@ -1,4 +1,4 @@
-import { fieldOf, textAt, textsAt } from '../../inventory/fields.ts';
+import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { isUnfinishedBackup } from '../../inventory/unfinished-backup.ts';
 import { matchesGlob } from '../../model/glob.ts';
 import { holdMarksIn } from '../../model/hold-mark.ts';
@@ -160,7 +160,7 @@ const WEEK = 7 * 86_400_000;
 
 /**
  * drctl has kept the backups for a namespace. Those that expire soon may be all that is left of it. That the namespace is back says little:
- * its claims may be gone, or empty. So the last backup of each schedule counts then.
+ * its claims may be gone, or empty. So each backup counts then that no later one replaces.
  */
 function lastCopies(location: Thing, view: ClusterView): Reaction[] {
   const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
@@ -173,19 +173,48 @@ function lastCopies(location: Thing, view: ClusterView): Reaction[] {
     const through = there.has(namespace)
       ? `it expires within a week, and may be the last copy of the old data of namespace ${namespace}. Check that each claim has its data: drctl volumes`
       : `it expires within a week, and namespace ${namespace} is not back yet`;
-    return (there.has(namespace) ? lastOfEach(own) : own)
+    return (there.has(namespace) ? unreplaced(own, birthsIn(namespace, view)) : own)
       .filter((thing) => expiryOf(thing) < view.now + WEEK)
       .map((thing) => ({ thing, through }));
   });
 }
 
-/** A backup without a schedule stands alone. One that has failed replaces none. */
-function lastOfEach(backups: readonly Thing[]): Thing[] {
+/**
+ * The next backup of its schedule replaces one, unless it has failed, has fewer snapshots, or one of `births` lies between the two: then it
+ * may be a backup of empty disks.
+ */
+function unreplaced(backups: readonly Thing[], births: readonly number[]): Thing[] {
   const bySchedule = Map.groupBy(
     backups.filter((one) => expiryOf(one) > 0 && !textAt(one.object, 'status', 'phase')?.startsWith('Failed')),
     (one) => one.object.metadata.labels?.[`${GROUP}/schedule-name`] ?? one,
   );
-  return [...bySchedule.values()].flatMap((all) => all.toSorted((a, b) => expiryOf(b) - expiryOf(a)).slice(0, 1));
+  const replaces = (next: Thing | undefined, one: Thing): boolean =>
+    next !== undefined &&
+    snapshotsIn(next) >= snapshotsIn(one) &&
+    !births.some((time) => startOf(one) < time && time <= startOf(next));
+  return [...bySchedule.values()].flatMap((all) =>
+    all
+      .toSorted((a, b) => startOf(a) - startOf(b) || expiryOf(a) - expiryOf(b))
+      .filter((one, at, sorted) => !replaces(sorted[at + 1], one)),
+  );
+}
+
+/** When a namespace and its claims were made, in ms since 1970. */
+function birthsIn(namespace: string, view: ClusterView): number[] {
+  return [...view.ofKind('', 'Namespace'), ...view.ofKind('', 'PersistentVolumeClaim')]
+    .filter(({ object: { metadata } }) => (metadata.namespace ?? metadata.name) === namespace)
+    .map(({ object }) => Date.parse(object.metadata.creationTimestamp ?? ''));
+}
+
+function snapshotsIn({ object }: Thing): number {
+  return (
+    (numberAt(object, 'status', 'volumeSnapshotsCompleted') ?? 0) +
+    (numberAt(object, 'status', 'csiVolumeSnapshotsCompleted') ?? 0)
+  );
+}
+
+function startOf({ object }: Thing): number {
+  return Date.parse(textAt(object, 'status', 'startTimestamp') ?? '');
 }
 
 /** In ms since 1970. NaN where it never expires. */
@@ -193,11 +222,17 @@ function expiryOf({ object }: Thing): number {
   return Date.parse(textAt(object, 'status', 'expiration') ?? '');
 }
 
+/** Backups that have expired, or for which a DeleteBackupRequest waits. */
 function overdue(location: Thing, view: ClusterView, once: string): Reaction[] {
-  const through = `it has expired, and Velero deletes it once ${once}`;
-  return backupsIn(location, view)
-    .filter((one) => expiryOf(one) <= view.now)
-    .map((thing) => ({ thing, through }));
+  const requested = view
+    .ofKind(GROUP, 'DeleteBackupRequest')
+    .filter(({ object }) => textAt(object, 'status', 'phase') !== 'Processed')
+    .map(({ object }) => textAt(object, 'spec', 'backupName'));
+  return backupsIn(location, view).flatMap((thing): Reaction[] => {
+    if (expiryOf(thing) <= view.now) return [{ thing, through: `it has expired, and Velero deletes it once ${once}` }];
+    const through = `a DeleteBackupRequest waits for it, and Velero may carry that out once ${once}`;
+    return requested.includes(thing.object.metadata.name) ? [{ thing, through, guess: true }] : [];
+  });
 }
 
 export function backupsIn(location: Thing, view: ClusterView): Thing[] {

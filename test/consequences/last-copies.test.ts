@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import { after, make, patching } from './objects.ts';
+
+const held = make('velero.io/v1 BackupStorageLocation velero/default', {
+  annotations: { 'drctl/held': '{}', 'holder.drctl/0a1b2c3d.shop': '{"by":"prod/storage","for":"shop"}' },
+  spec: { accessMode: 'ReadOnly' },
+});
+const open = patching(held, { spec: { accessMode: 'ReadWrite' } });
+const day = (number: number): string => `2026-12-${number}T00:00:00Z`;
+
+const backup = (name: string, from: number, to: number, volumeSnapshotsCompleted = 2) =>
+  make(`velero.io/v1 Backup velero/${name}`, {
+    labels: { 'velero.io/schedule-name': 'daily' },
+    status: { phase: 'Completed', startTimestamp: day(from), expiration: day(to), volumeSnapshotsCompleted },
+  });
+
+function made(what: string, on: number): KubeObject {
+  const object = make(`v1 ${what}`);
+  return { ...object, metadata: { ...object.metadata, creationTimestamp: day(on) } };
+}
+
+const shop = made('Namespace shop', 10);
+const ASKED = ['Backup velero/good: unknown, maybe'];
+
+test.each([
+  ['the namespace was made again', [made('Namespace shop', 14)], 2, ASKED],
+  ['a claim was made again', [shop, made('PersistentVolumeClaim shop/data', 14)], 2, ASKED],
+  ['a claim went', [shop], 1, ASKED],
+  ['a claim was made elsewhere', [shop, made('PersistentVolumeClaim blog/data', 14)], 2, []],
+])('a backup expires soon, and before the next one %s', (_, objects, snapshots, found) => {
+  const backups = [backup('older', 11, 18), backup('good', 12, 19), backup('next', 16, 30, snapshots)];
+  expect(after([held, ...backups, ...objects], open)).toEqual(found);
+});
+
+test.each([
+  ['New', ASKED],
+  ['Processed', []],
+])('a request to delete a backup is %s when its storage becomes writable', (phase, found) => {
+  const request = make('velero.io/v1 DeleteBackupRequest velero/one', {
+    spec: { backupName: 'good' },
+    status: { phase },
+  });
+  expect(after([held, shop, backup('good', 12, 30), request], open)).toEqual(found);
+});
