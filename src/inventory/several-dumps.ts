@@ -30,10 +30,15 @@ function namespaceOf({ metadata, spec }: KubeObject): string | undefined {
   return metadata.namespace ?? textAt(spec, 'claimRef', 'namespace');
 }
 
-/** One that a person has written has no version, and comes last. */
-function newestFirst({ object: { metadata: a } }: Filed, { object: { metadata: b } }: Filed): number {
-  const byAge = (b.creationTimestamp ?? '').localeCompare(a.creationTimestamp ?? '');
-  return byAge || Number(b.resourceVersion ?? 0) - Number(a.resourceVersion ?? 0);
+/** One that a person has written has no times, and comes last. Tools may strip the version from a dump. A volume never shrinks. */
+function newestFirst({ object: one }: Filed, { object: other }: Filed): number {
+  const [a, b] = [pvFactsOf(one), pvFactsOf(other)];
+  return (
+    (b.createdAt ?? '').localeCompare(a.createdAt ?? '') ||
+    Number(other.metadata.resourceVersion ?? 0) - Number(one.metadata.resourceVersion ?? 0) ||
+    (b.phaseSince ?? '').localeCompare(a.phaseSince ?? '') ||
+    (b.capacityBytes ?? 0) - (a.capacityBytes ?? 0)
+  );
 }
 
 function assertAgreed(same: readonly Filed[], impactAt: string | undefined): void {

@@ -1,6 +1,7 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isUnfinished } from '../inventory/disks.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
+import { lateDumpDoubt } from '../inventory/late-dumps.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
@@ -345,6 +346,12 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   // the kubelet makes a folder that is not there, and a new machine may have the name of the old one: a ready pod shows nothing
   if (isOfNode(pv.driver) && !at.chosen.has(name) && !at.before.get(claim.name)?.map(diskOf).includes(diskOf(pv))) {
     const text = `${pv.name} of claim ${name} is new, and is a folder of ${pv.node === undefined ? 'a node' : `node ${pv.node}`}. Nobody has looked whether the data is in it. If it is: --choose ${name}=${pv.name}`;
+    return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
+  }
+  const dump = at.chosen.has(name) ? undefined : at.dumps.get(pv.name);
+  const late = dump && lateDumpDoubt(dump, at.since);
+  if (late !== undefined) {
+    const text = `The volume of claim ${name} is in doubt: ${late}. If it is right: --choose ${name}=${pv.name}`;
     return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
   }
   // it also marks a claim that waited until its own volume was made again

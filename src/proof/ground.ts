@@ -60,6 +60,8 @@ export interface Ground {
   readonly lost: readonly string[];
   /** By the name of a claim: the disk that a PersistentVolume of the manifests gives it. */
   readonly dumped: ReadonlyMap<string, string>;
+  /** The PersistentVolumes of the manifests, by name. */
+  readonly dumps: ReadonlyMap<string, PvFacts>;
   /** By `namespace/name` of a claim: the PersistentVolume that the manifests give it. */
   readonly paired: ReadonlyMap<string, string>;
   /** Claims whose volume a person has chosen, whatever the tags say. */

@@ -3,6 +3,7 @@ import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/d
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
 import { namesPrimary, operatorOf } from '../inventory/operators/index.ts';
+import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { claimNamesIn } from '../inventory/workloads.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
@@ -31,8 +32,8 @@ export interface FromManifests {
   readonly pods: readonly Meant[];
   /** Of Flux. */
   readonly releases: readonly KubeObject[];
-  /** Names of their PersistentVolumes. */
-  readonly volumes: readonly string[];
+  /** Their PersistentVolumes, by name. */
+  readonly volumes: ReadonlyMap<string, PvFacts>;
   /** The claims that these name. */
   readonly dumped: readonly DumpedClaim[];
   /** The PersistentVolume that they give each claim, by `namespace/name`. A claim without a namespace is in the given one. */
@@ -78,7 +79,9 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     releases: objects.filter(
       ({ apiVersion, kind }) => kind === 'HelmRelease' && apiVersion.startsWith('helm.toolkit.fluxcd.io/'),
     ),
-    volumes: objects.flatMap(({ kind, metadata }) => (kind === 'PersistentVolume' ? [metadata.name] : [])),
+    volumes: new Map(
+      objects.filter(({ kind }) => kind === 'PersistentVolume').map((one) => [one.metadata.name, pvFactsOf(one)]),
+    ),
     dumped: dumpedClaimsIn(objects),
     pairedIn: (namespace, impactAt) => volumesByClaim(objects, namespace, impactAt),
     snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {

@@ -1,4 +1,5 @@
 import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/candidate.ts';
+import { lateDumpDoubt } from '../../inventory/late-dumps.ts';
 import { isMadeAfter, isReleasedSince, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
@@ -39,7 +40,7 @@ export function dumpedIn(
   const inUse = all.filter(
     ({ phase, createdAt = '' }) => phase === 'Bound' && Date.parse(createdAt) < Date.parse(impactAt),
   );
-  const bound = new Set(inUse.flatMap((one) => keyOf(one) ?? []));
+  const bound = Map.groupBy(inUse.filter(keyOf), keyOf);
   const used = new Set(inUse.flatMap((one) => diskOf(one) ?? []));
   const isSaved = savedAmong(situation);
   // the Bound one may be of an older dump
@@ -50,7 +51,11 @@ export function dumpedIn(
     const chosen = choices[keyOf(one) ?? ''];
     // the id of a disk means the volume that used it last
     if (used.has(diskOf(one) ?? '')) return chosen !== one.name;
-    return bound.has(keyOf(one) ?? '') && !isNamed({ pv: one }, chosen);
+    // a Bound one has taken its place only if that got the claim afterwards
+    const isReplaced = (bound.get(keyOf(one)) ?? []).some(
+      (other) => !isMadeAfter(one.phaseSince, other.phaseSince ?? other.createdAt),
+    );
+    return isReplaced && !isNamed({ pv: one }, chosen);
   };
   return objects.filter(
     (one) =>
@@ -154,22 +159,31 @@ function mayNotBeLast({ pv, cloud }: Candidate, dumps: readonly Bare[], impactAt
     .some((dump) => mayBeGivenUp(pv, impactAt) || isLater(dump));
 }
 
-/** Blocked where the only dump for a claim is of a volume that was not in use at the disaster: an earlier deletion has left it. */
-export function staleDump({ claim }: Match, { dump }: Bare, { impactAt }: Situation, now: number): Planned | undefined {
+/** Blocked where the only dump for a claim is of a volume that was not in use at the disaster: an earlier deletion has left it, or it came later. */
+export function staleDump(
+  { claim }: Match,
+  { dump, disk }: Bare,
+  { impactAt }: Situation,
+  now: number,
+): Planned | undefined {
   const pv = dump && pvFactsOf(dump);
   if (!pv || claim.chosen !== undefined) return undefined;
   const isReleased = pv.phase === 'Released';
   // a claim may be dumped later than the volumes; against a Bound one, only a dump of before the disaster counts
   const said = (isReleased || claim.wasOn === claim.dumpedOn ? claim.wasOn : undefined) || pv.name;
   const isRecent = !isReleased || isReleasedSince(pv, { now, ...(impactAt !== undefined && { since: impactAt }) });
-  if (said === pv.name && isRecent) return undefined;
+  const late = disk ? undefined : lateDumpDoubt(pv, impactAt);
+  if (said === pv.name && isRecent && late === undefined) return undefined;
   const name = `${claim.namespace}/${claim.name}`;
   const why = said === pv.name ? ` since ${pv.phaseSince ?? ''}` : `, and give the claim ${said}`;
   return {
     effect: 'blocked',
-    because: `${pv.name} may have old data of ${name}: the manifests ${isReleased ? 'show it as Released' : 'have it'}${why}`,
+    because:
+      late === undefined
+        ? `${pv.name} may have old data of ${name}: the manifests ${isReleased ? 'show it as Released' : 'have it'}${why}`
+        : `the volume of claim ${name} is in doubt: ${late}`,
     next: [
-      'add a dump of the volume that the claim had last to the manifests, and resume with --accept-definition --because "…"',
+      'add a dump of the volume that the claim had until the disaster to the manifests, and resume with --accept-definition --because "…"',
       `if ${pv.name} is right: --choose ${name}=${pv.name}`,
     ],
     lasting: true,
