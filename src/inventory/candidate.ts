@@ -5,6 +5,16 @@ import type { PvFacts } from './persistent-volume.ts';
 import type { AttachmentFacts } from './survey.ts';
 import { namesOfVolume } from './volume-handle.ts';
 
+/** A dump shows that a claim was on a PersistentVolume. */
+export interface Use {
+  readonly claim: string;
+  readonly volume: string;
+  /** Undefined where only the claim was dumped. */
+  readonly handle: string | undefined;
+  /** In ms since 1970. The claim may have stayed there for longer. Infinity where the manifest has no times: it may be the latest. */
+  readonly at: number;
+}
+
 /** A claim that should be there again, with what its manifest asks for, as far as there is one. */
 export interface ExpectedClaim {
   readonly namespace: string;
@@ -22,6 +32,8 @@ export interface ExpectedClaim {
   readonly wasOn?: string;
   /** The PersistentVolume that the manifests give the claim. Not from a dump of after the incident start. */
   readonly dumpedOn?: string;
+  /** What all dumps show of its volumes before the incident start. */
+  readonly uses?: readonly Use[];
   /** The disks of all PersistentVolumes of the manifests, by their names. */
   readonly handles?: ReadonlyMap<string, string | undefined>;
   /** PersistentVolumes of the manifests that name no claim, and that no claim names. */

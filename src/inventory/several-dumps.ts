@@ -16,14 +16,32 @@ export function agreedIn(all: readonly Filed[], namespace: string, impactAt: str
     all,
     ({ object: { kind, metadata } }) => `${kind} ${metadata.namespace ?? namespace}/${metadata.name}`,
   );
-  const older = new Set<Filed>();
-  for (const same of byObject.values()) {
-    if (same.length === 1) continue;
-    if (same.some(({ object }) => (namespaceOf(object) ?? namespace) === namespace)) assertAgreed(same, impactAt);
-    const volumes = same.filter(({ object }) => object.kind === 'PersistentVolume');
-    for (const one of volumes.toSorted(newestFirst).slice(1)) older.add(one);
-  }
-  return all.flatMap((one) => (older.has(one) ? [] : [one.object]));
+  for (const same of byObject.values())
+    if (same.length > 1 && same.some(({ object }) => (namespaceOf(object) ?? namespace) === namespace))
+      assertAgreed(same, impactAt);
+  return withLastDumps(all.map(({ object }) => object));
+}
+
+/** The objects, with each PersistentVolume once: its last dump. */
+export function withLastDumps(objects: readonly KubeObject[]): KubeObject[] {
+  const volumes = objects.filter(({ kind }) => kind === 'PersistentVolume');
+  const byName = Map.groupBy(volumes, ({ metadata }) => metadata.name);
+  const older = new Set([...byName.values()].flatMap((same) => same.toSorted(newestFirst).slice(1)));
+  return objects.filter((one) => !older.has(one));
+}
+
+/** Manifests of claims, by how well they tell what a claim was: dumps of after the incident start, written ones, then earlier dumps by their age. */
+export function bestLast(claims: readonly KubeObject[], impactAt: string | undefined): KubeObject[] {
+  const rankOf = ({ metadata: { creationTimestamp } }: KubeObject): number =>
+    isMadeAfter(creationTimestamp, impactAt) ? -1 : Date.parse(creationTimestamp ?? '') || 0;
+  const namesVolume = ({ spec }: KubeObject): number => Number(Boolean(textAt(spec, 'volumeName')));
+  return claims.toSorted(
+    (a, b) => rankOf(a) - rankOf(b) || versionOf(a) - versionOf(b) || namesVolume(a) - namesVolume(b),
+  );
+}
+
+function versionOf({ metadata }: KubeObject): number {
+  return Number(metadata.resourceVersion ?? 0);
 }
 
 function namespaceOf({ metadata, spec }: KubeObject): string | undefined {
@@ -31,11 +49,11 @@ function namespaceOf({ metadata, spec }: KubeObject): string | undefined {
 }
 
 /** One that a person has written has no times, and comes last. Tools may strip the version from a dump. A volume never shrinks. */
-function newestFirst({ object: one }: Filed, { object: other }: Filed): number {
+function newestFirst(one: KubeObject, other: KubeObject): number {
   const [a, b] = [pvFactsOf(one), pvFactsOf(other)];
   return (
     (b.createdAt ?? '').localeCompare(a.createdAt ?? '') ||
-    Number(other.metadata.resourceVersion ?? 0) - Number(one.metadata.resourceVersion ?? 0) ||
+    versionOf(other) - versionOf(one) ||
     (b.phaseSince ?? '').localeCompare(a.phaseSince ?? '') ||
     (b.capacityBytes ?? 0) - (a.capacityBytes ?? 0)
   );

@@ -23,7 +23,7 @@ import {
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import { untilText } from './volumes-before.ts';
+import { besideAnother, besideLater, ofAnotherLife } from './other-volumes.ts';
 
 /** Each claim is Bound, to a volume that has its data, and no volume of the disaster is left without its claim. */
 export function claimFindings(ground: Ground): Finding[] {
@@ -114,7 +114,8 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   const other = found.text === OLD ? (besideAnother(claim, pv, at) ?? onOtherNode(claim, pv, at)) : undefined;
   if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
   const disk = at.disks?.get(id ?? '');
-  return ofAnotherLife(claim, pv, at) ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
+  const later = found.text === OLD ? besideLater(claim, pv, at) : undefined;
+  return ofAnotherLife(claim, pv, at) ?? later ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
 }
 
 /** An old volume is not the claim's own only because the two are bound now. */
@@ -131,31 +132,18 @@ function onFreeVolume(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | un
   return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
 }
 
-/** A choice names a PersistentVolume, its disk, its earlier claim, or the snapshot that the disk was made from. A volume that is gone since tells nothing. */
-function namesAnother(choice: string, pv: PvFacts, { pvs, disks }: Indexed): boolean {
+/** A choice names a PersistentVolume, its disk, its earlier claim, or the snapshot that the disk was made from. A name that neither the cluster nor a dump has tells nothing. */
+function namesAnother(choice: string, pv: PvFacts, { pvs, dumps, disks }: Indexed): boolean {
   if (choice.startsWith(OF_CLAIM)) return choice !== `${OF_CLAIM}${pv.movedFrom ?? ''}`;
   const id = ec2VolumeIdOf(pv.handle);
   if ([...namesOfVolume(pv), disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
-  const named = pvs.get(choice) ?? [...pvs.values()].find((one) => namesOfVolume(one).includes(choice));
+  const named =
+    pvs.get(choice) ??
+    dumps.get(choice) ??
+    [...pvs.values(), ...dumps.values()].find((one) => namesOfVolume(one).includes(choice));
   return named
     ? named.handle !== pv.handle
     : choice.startsWith('vol-') || (choice.startsWith('snap-') && disks !== undefined);
-}
-
-/** An old volume need not be the right one: where another one had this claim until the disaster, only a person's choice says that it is. */
-function besideAnother(claim: ClaimFacts, pv: PvFacts, { waiting, chosen, before }: Indexed): Finding | undefined {
-  const name = `${claim.namespace}/${claim.name}`;
-  if (chosen.has(name)) return undefined;
-  const next = `The data may be on that one. If ${pv.name} is right: --choose ${name}=${pv.name}`;
-  const other = waiting.get(claim.name);
-  if (other && diskOf(other) !== diskOf(pv)) {
-    const text = `Claim ${name} is on ${pv.name}, and its earlier volume ${other.name} is unused. ${next}`;
-    return { state: 'unseen', text, look: `kubectl describe pv ${other.name} ${pv.name}` };
-  }
-  const earlier = (before.get(claim.name) ?? []).map(diskOf);
-  if (earlier.length === 0 || earlier.includes(diskOf(pv))) return undefined;
-  const text = `Claim ${name} is on ${pv.name}, and its volume ${untilText(before.get(claim.name))} was ${earlier.join(' or ')}. ${next}`;
-  return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
 }
 
 function onOtherNode({ namespace, name }: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
@@ -163,41 +151,6 @@ function onOtherNode({ namespace, name }: ClaimFacts, pv: PvFacts, at: Indexed):
   if (doubt === undefined || at.chosen.has(`${namespace}/${name}`)) return undefined;
   const text = `${doubt}. If the pod has the data: --choose ${namespace}/${name}=${pv.name}`;
   return { state: 'unseen', text, look: `kubectl get pods -n ${namespace} -o wide` };
-}
-
-/** A person or the manifests have said whose data the claim is to have, and its disk has other data. */
-function ofAnotherLife(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
-  const name = `${claim.namespace}/${claim.name}`;
-  const disk = at.disks?.get(diskOf(pv));
-  if (at.chosen.has(name) || isRestoredByStep(claim)) return undefined;
-  if (!disk) return besideDump(claim, pv, at);
-  const doubt = (why: string): Finding => ({
-    state: 'unseen',
-    text: `Claim ${name} is on volume ${disk.id}, ${why}. If ${disk.id} is right: --choose ${name}=${disk.id}`,
-    look: `aws ec2 describe-volumes --volume-ids ${disk.id}`,
-  });
-  if (!isYoung(pv.createdAt ?? '', at))
-    return at.lost.length === 0 || disk.clusters.some((one) => at.lost.includes(one))
-      ? undefined
-      : doubt(`which this cluster had before ${at.lost.join(' and ')} was lost`);
-  // what the run has seen itself is newer than any dump
-  const dumped = at.before.has(claim.name) ? undefined : at.dumped.get(claim.name);
-  const named = at.before.has(claim.name) || dumped !== undefined ? undefined : at.paired.get(name);
-  if (named?.startsWith('pvc-') && ![named, undefined].includes(disk.madeFor.pv) && named !== pv.name)
-    return doubt(`which was made as ${disk.madeFor.pv ?? ''}, and the manifests say that it was on ${named}`);
-  const isIts = dumped === undefined || [disk.id, at.sources.get(disk.id)?.disk].includes(dumped);
-  return isIts ? undefined : doubt(`and the manifests say that it was on ${dumped}`);
-}
-
-/** The same where no cloud tells of the disk. A standby that has run the application has a volume of its own, unless the dump names that very one. */
-function besideDump(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
-  const name = `${claim.namespace}/${claim.name}`;
-  const dumped = at.dumped.get(claim.name);
-  const isOfStandby = at.lost.length > 0 && !isYoung(pv.createdAt ?? '', at);
-  if (!isOfStandby || dumped === diskOf(pv)) return undefined;
-  const told = dumped === undefined ? '' : `, and the manifests say that it was on ${dumped}`;
-  const text = `Claim ${name} is on ${pv.name}, which this cluster had before ${at.lost.join(' and ')} was lost${told}. If it is right: --choose ${name}=${pv.name}`;
-  return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
 }
 
 /** EC2 says whether the disk is there, when it was made, and from what. */
@@ -305,7 +258,7 @@ function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
     return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
   }
-  const bare = at.bare.get(name);
+  const bare = at.bare.get(name)?.[0]?.disk.id;
   // a step has asked about that disk before it restored
   if (bare !== undefined && !at.chosen.has(`${namespace}/${name}`) && !isRestoredByStep(claim)) {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old disk ${bare} is there, without a PersistentVolume. That one may have newer data. Say which is right: --choose ${namespace}/${name}=${bare}, or --choose ${namespace}/${name}=${claim.volumeName ?? ''}`;

@@ -1,4 +1,5 @@
 import { backupLabelOf } from '../inventory/backup-label.ts';
+import type { Use } from '../inventory/candidate.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import type { Source } from '../inventory/copies.ts';
 import { type BackupTimes, type FileRestore, isFilled } from '../inventory/file-restores.ts';
@@ -42,8 +43,8 @@ export interface Ground {
   /** Files that Velero has put into volumes. */
   readonly files: readonly FileRestore[];
   readonly backups: BackupTimes;
-  /** By the name of a claim: an old disk with its tags, and without a PersistentVolume. */
-  readonly bare: ReadonlyMap<string, string>;
+  /** By the name of a claim: the old disks that have its tags, and no PersistentVolume. The newest comes first. */
+  readonly bare: ReadonlyMap<string, readonly { readonly disk: CloudVolume }[]>;
   /** Ids of disks that are copies of empty ones. */
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk that was made from a snapshot. */
@@ -60,6 +61,8 @@ export interface Ground {
   readonly lost: readonly string[];
   /** By the name of a claim: the disk that a PersistentVolume of the manifests gives it. */
   readonly dumped: ReadonlyMap<string, string>;
+  /** By the name of a claim: what all dumps show of its volumes before the incident start. */
+  readonly uses: ReadonlyMap<string, readonly Use[]>;
   /** The PersistentVolumes of the manifests, by name. */
   readonly dumps: ReadonlyMap<string, PvFacts>;
   /** By `namespace/name` of a claim: the PersistentVolume that the manifests give it. */

@@ -190,12 +190,18 @@ async function claimsIn(
     from === undefined ? [] : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud);
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
   const own = endpoint === 'cluster' ? before.filter((one) => one.namespace === namespace) : [];
+  const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
+  const rebound = boundByHand(
+    claims.filter(({ createdAt }) => isMadeAfter(createdAt, since)),
+    volumes,
+    began,
+  );
   const stand = claimFindings({
     ...place,
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
-    bare: new Map(strays.flatMap(({ pv, claim, disk }) => (pv ? [] : [[claim.name, disk.id]]))),
+    bare: Map.groupBy(bare, ({ claim }) => claim.name),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
     byHand: boundByHand(
@@ -203,10 +209,15 @@ async function claimsIn(
       entered.filter(({ name }) => !said.volumes.has(name)),
       began,
     ),
-    successors: await successorsOf(disksUnder(entered, cloud), world.cloud, since),
+    successors: await successorsOf(
+      disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud),
+      world.cloud,
+      since,
+    ),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     dumped: dumpedDisksOf(namespace, said),
     dumps: said.volumes,
+    uses: said.usesIn(namespace, since),
     paired: said.pairedIn(namespace, since),
     chosen: new Set(chosen.filter((one) => !said.isOfPrimary(one, choices[one] ?? ''))),
     givenUp: new Set(givenUp),

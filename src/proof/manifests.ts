@@ -1,9 +1,12 @@
+import type { Use } from '../inventory/candidate.ts';
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
 import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/dumped-claims.ts';
+import { usesIn } from '../inventory/dumped-uses.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
 import { namesPrimary, operatorOf } from '../inventory/operators/index.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
+import { withLastDumps } from '../inventory/several-dumps.ts';
 import { claimNamesIn } from '../inventory/workloads.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
@@ -38,6 +41,8 @@ export interface FromManifests {
   readonly dumped: readonly DumpedClaim[];
   /** The PersistentVolume that they give each claim, by `namespace/name`. A claim without a namespace is in the given one. */
   readonly pairedIn: (namespace: string, impactAt: string | undefined) => ReadonlyMap<string, string>;
+  /** By the name of a claim: what all dumps show of its volumes before the incident start. */
+  readonly usesIn: (namespace: string, impactAt: string | undefined) => ReadonlyMap<string, readonly Use[]>;
   /** Claims of which they have a VolumeSnapshot. Without a namespace where the manifest names none. */
   readonly snapshotted: readonly { readonly namespace: string | undefined; readonly name: string }[];
   /** Some pod of them mounts a claim. */
@@ -58,7 +63,8 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
       return [];
     }),
   );
-  const objects = (await Promise.all(read)).flat().map(({ object }) => object);
+  const all = (await Promise.all(read)).flat().map(({ object }) => object);
+  const objects = withLastDumps(all);
   const specs = JSON.stringify(objects.map((one) => one['spec']));
   const operated = objects.filter((one) => operatorOf(one));
   return {
@@ -82,8 +88,9 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     volumes: new Map(
       objects.filter(({ kind }) => kind === 'PersistentVolume').map((one) => [one.metadata.name, pvFactsOf(one)]),
     ),
-    dumped: dumpedClaimsIn(objects),
-    pairedIn: (namespace, impactAt) => volumesByClaim(objects, namespace, impactAt),
+    dumped: dumpedClaimsIn(all),
+    usesIn: (namespace, impactAt) => usesIn(all, namespace, impactAt),
+    pairedIn: (namespace, impactAt) => volumesByClaim(all, namespace, impactAt),
     snapshotted: objects.flatMap(({ kind, metadata: { namespace }, spec }) => {
       const name = textAt(spec, 'source', 'persistentVolumeClaimName');
       return kind === 'VolumeSnapshot' && name !== undefined ? [{ namespace, name }] : [];

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../src/ports/read-world.ts';
-import { ec2Snapshot, ec2Volume, pvObject } from '../inventory/objects.ts';
+import { claimObject, ec2Snapshot, ec2Volume, pvObject } from '../inventory/objects.ts';
 import type { Ec2Snapshot, Ec2Volume } from '../inventory/still-world.ts';
 
 export type Tags = Readonly<Record<string, string>>;
@@ -10,7 +10,25 @@ export interface Volume {
   /** `namespace/name`. */
   readonly claim: string;
   readonly madeAt: string;
+  readonly boundAt: string;
   readonly releasedAt?: string;
+}
+
+/** One file among the manifests. */
+export interface Dump {
+  readonly at: string;
+  readonly objects: readonly KubeObject[];
+  /** The same PersistentVolumes as the account keeps them. */
+  readonly volumes: readonly Volume[];
+}
+
+export interface Traits {
+  /** Whether the driver writes the name of the cluster on disks. */
+  readonly namesClusters: boolean;
+  /** Its disks are of another driver: they have no tags, and nobody can be asked about them. */
+  readonly noCloud?: boolean;
+  /** Before Kubernetes 1.29 a PersistentVolume does not say since when it is in its phase. */
+  readonly noPhaseTimes?: boolean;
 }
 
 const HOUR = 3_600_000;
@@ -20,22 +38,24 @@ export class Account {
   readonly disks = new Map<string, Ec2Volume>();
   readonly snapshots = new Map<string, Ec2Snapshot>();
   readonly volumes = new Map<string, Volume>();
-  /** What somebody has saved with `kubectl get pv -o yaml`. */
-  dump: readonly KubeObject[] = [];
+  /** What people have saved with `kubectl get -o yaml`, the oldest first. */
+  dumps: readonly Dump[] = [];
   /** The `volumeName` in a saved manifest of the claim. */
   dumpedOn: string | undefined;
-  /** Whether the driver writes the name of the cluster on disks. */
-  readonly namesClusters: boolean;
-  /** Its disks are of another driver: they have no tags, and nobody can be asked about them. */
   readonly noCloud: boolean;
+  readonly #traits: Traits;
   /** By the id of a disk or a snapshot: each write, in order. So an earlier state is a prefix of a later one. */
   readonly #data = new Map<string, string>();
   #now = Date.parse('2026-06-01T00:00:00Z');
   #count = 0;
 
-  constructor(namesClusters: boolean, noCloud: boolean) {
-    this.noCloud = noCloud;
-    this.namesClusters = namesClusters;
+  constructor(traits: Traits) {
+    this.#traits = traits;
+    this.noCloud = traits.noCloud ?? false;
+  }
+
+  get dumped(): KubeObject[] {
+    return this.dumps.flatMap(({ objects }) => objects);
   }
 
   get driver(): string {
@@ -71,7 +91,7 @@ export class Account {
       'kubernetes.io/created-for/pvc/namespace': namespace,
       'kubernetes.io/created-for/pvc/name': name,
       'kubernetes.io/created-for/pv/name': volume,
-      ...(this.namesClusters && { KubernetesCluster: cluster }),
+      ...(this.#traits.namesClusters && { KubernetesCluster: cluster }),
     };
   }
 
@@ -82,7 +102,7 @@ export class Account {
   }
 
   bind(claim: string, disk: string, name = this.#next('pv')): void {
-    this.volumes.set(name, { name, disk, claim, madeAt: this.now });
+    this.volumes.set(name, { name, disk, claim, madeAt: this.now, boundAt: this.now });
   }
 
   /** The claim is deleted, and its PersistentVolume stays. */
@@ -118,21 +138,40 @@ export class Account {
   }
 
   objects(): KubeObject[] {
-    return [...this.volumes.values()].map(({ name, disk, claim, madeAt, releasedAt }) => {
+    return [...this.volumes.values()].map(({ name, disk, claim, madeAt, boundAt, releasedAt }) => {
       const phase = releasedAt === undefined ? 'Bound' : 'Released';
-      // a provisioner names a volume after the uid of its claim
-      const uid = name.replace('pvc-', '');
       const pv = pvObject({
         name,
         claim,
         driver: this.driver,
         handle: disk,
-        uid,
+        uid: this.#uidOfClaimOn(name),
         phase,
-        phaseSince: releasedAt ?? madeAt,
+        ...(!this.#traits.noPhaseTimes && { phaseSince: releasedAt ?? boundAt }),
       });
-      return { ...pv, metadata: { ...pv.metadata, creationTimestamp: madeAt } };
+      const resourceVersion = String(Date.parse(releasedAt ?? boundAt));
+      return { ...pv, metadata: { ...pv.metadata, creationTimestamp: madeAt, resourceVersion } };
     });
+  }
+
+  /** The claim shop/data, if it is there. */
+  claims(): KubeObject[] {
+    const on = this.volumeOf('shop/data');
+    const uid = this.#uidOfClaimOn(on?.name ?? '');
+    return on ? [claimObject({ name: 'data', uid, volumeName: on.name, createdAt: on.boundAt })] : [];
+  }
+
+  dump(what: 'volumes' | 'claims' | 'both'): void {
+    const objects = [...(what === 'claims' ? [] : this.objects()), ...(what === 'volumes' ? [] : this.claims())];
+    const volumes = what === 'claims' ? [] : [...this.volumes.values()];
+    this.dumps = [...this.dumps, { at: this.now, objects, volumes }];
+  }
+
+  /** A provisioner names a volume after the uid of its first claim. */
+  #uidOfClaimOn(name: string): string {
+    const { disk = '', boundAt = '' } = this.volumes.get(name) ?? {};
+    const isFirst = !(Date.parse(boundAt) > Date.parse(this.disks.get(disk)?.createTime ?? '') + 60_000);
+    return isFirst && name.startsWith('pvc-') ? name.replace('pvc-', '') : `claim-of-${boundAt}`;
   }
 
   #next(kind: string): string {

@@ -56,7 +56,21 @@ export const EVENTS = {
     account.dumpedOn = name;
   },
   'volumes are dumped': (account) => {
-    account.dump = account.objects();
+    account.dumps = [];
+    account.dump('volumes');
+  },
+  'one more dump has the volumes': (account) => account.dump('volumes'),
+  'one more dump has the claims': (account) => account.dump('claims'),
+  'one more dump has both': (account) => account.dump('both'),
+  // nothing but a dump can tell of this
+  'claim goes back to an earlier volume, and both are dumped': (account, volume, { remains }) => {
+    const earlier = [...account.volumes.values()].find((one) => one.claim === volume.claim && one !== volume);
+    if (!earlier) return;
+    const { name, disk, claim, madeAt } = earlier;
+    giveUp(account, volume, remains);
+    account.pass(0.1);
+    account.volumes.set(name, { name, disk, claim, madeAt, boundAt: account.now });
+    account.dump('both');
   },
 } satisfies Readonly<Record<string, Event>>;
 
@@ -64,7 +78,22 @@ export const EVENTS = {
 export const AFTERMATH = {
   'job copies all disks': EVENTS['job copies all disks'],
   'volumes are dumped': EVENTS['volumes are dumped'],
+  'one more dump has both': EVENTS['one more dump has both'],
+  'deployer makes the claim': (account, claim) => {
+    if (!account.volumeOf(claim)) account.provision(claim);
+  },
+  'colleague puts the claim on the volume of the oldest dump': (account, claim) => {
+    const was = account.dumps[0]?.volumes.find((one) => one.claim === claim && one.releasedAt === undefined);
+    const left = account.volumes.get(was?.name ?? '');
+    if (!was || account.volumeOf(claim) || (left && left.claim !== claim)) return;
+    account.volumes.set(was.name, { ...was, madeAt: left?.madeAt ?? account.now, boundAt: account.now });
+  },
+  'etcd is restored to the day of the oldest dump': ({ volumes, dumps: [oldest] }) => {
+    volumes.clear();
+    for (const one of oldest?.volumes ?? []) volumes.set(one.name, one);
+  },
   'claim is made and deleted again': (account, claim) => {
+    if (account.volumeOf(claim)) return;
     account.provision(claim);
     account.pass(0.1);
     const volume = account.volumeOf(claim);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import * as fc from '../property.ts';
-import { anyStory, anyStoryWithoutCloud, type Outcome, type Story, tell } from './trial.ts';
+import { anyStory, anyStoryOfDumps, type Outcome, type Story, tell } from './trial.ts';
 
 /**
  * The law of disks: whatever a team did to the disk of a claim, the claim gets the last data to which a trace leads. If drctl asks, the right
@@ -82,9 +82,31 @@ it.each([
   expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
 });
 
+const MORE = event('one more dump has the volumes');
+const AGAIN = event('claim is made again');
+
+it.each(
+  [
+    { ...story('disk', MORE, AGAIN, MORE), noCloud: true },
+    { ...story('disk', MORE, AGAIN, event('one more dump has the claims')), noCloud: true },
+    { ...story('disk', MORE, AGAIN, event('claim is dumped')), noCloud: true },
+    story('disk', MORE, AGAIN),
+    story('nothing', MORE, event('claim is moved to a copy'), MORE),
+  ].flatMap((told): Story[] => [
+    { ...told, isLost: false, after: ['etcd is restored to the day of the oldest dump'] },
+    { ...told, after: ['colleague puts the claim on the volume of the oldest dump'] },
+  ]),
+)('stops where the claim is on an earlier volume: $after (%#)', async (told) => {
+  const outcome = await tell(told);
+  expect(outcome.log.join()).toContain('blocked: ');
+  expect(outcome.log.join()).toContain('unseen: ');
+  expect(['stopped rightly', 'data is back']).toContain(outcome.end);
+});
+
 it.each([
   ['with EBS', anyStory, 0.6],
-  ['without a cloud', anyStoryWithoutCloud, 0.3],
+  ['with EBS and many dumps', anyStoryOfDumps(false), 0.3],
+  ['without a cloud', anyStoryOfDumps(true), 0.3],
 ])(
   'holds in random stories %s',
   async (_, stories, share) => {

@@ -4,6 +4,7 @@ import { pvRebuild } from '../../src/actions/pv/rebuild.ts';
 import { textAt } from '../../src/inventory/fields.ts';
 import { guardLabel, type Override, type Planned } from '../../src/model/action.ts';
 import type { Change } from '../../src/model/change.ts';
+import { isDrctlError } from '../../src/model/errors.ts';
 import type { Finding } from '../../src/model/proof.ts';
 import type { OwnCluster } from '../../src/model/target.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
@@ -23,6 +24,19 @@ const MANIFEST = make(`v1 PersistentVolumeClaim ${CLAIM}`, {
   spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources: { requests: { storage: '10Gi' } } },
 });
 
+/** Without a cloud, only a pod shows that a disk is there. */
+const POD = make('v1 Pod shop/db', {
+  spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+  status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+});
+
+export interface Setting {
+  /** All PersistentVolumes go with the cluster. */
+  readonly isLost: boolean;
+  /** The order of the files of the dumps. */
+  readonly isNewestFirst?: boolean;
+}
+
 /** The three steps by which both `cluster-lost` and `namespace-deleted` put a claim on a disk, and the last look. */
 export class Recovery {
   /** What `--choose` says. */
@@ -30,6 +44,7 @@ export class Recovery {
   readonly #account: Account;
   readonly #impactAt: string;
   readonly #began: string;
+  readonly #isNewestFirst: boolean;
   readonly #cluster: OwnCluster;
   readonly #before: ReturnType<typeof volumesBefore>;
   /** PersistentVolumes that this run has made or bound, by name. */
@@ -37,7 +52,9 @@ export class Recovery {
   readonly #overrides: Override[] = [];
   #claim: KubeObject | undefined;
 
-  constructor(account: Account, impactAt: string, isLost: boolean) {
+  constructor(account: Account, impactAt: string, { isLost, isNewestFirst = false }: Setting) {
+    this.#isNewestFirst = isNewestFirst;
+    [this.#claim] = account.claims();
     this.#account = account;
     this.#impactAt = impactAt;
     this.#began = account.now;
@@ -48,7 +65,7 @@ export class Recovery {
 
   /** The disk that the claim is on. */
   get disk(): string | undefined {
-    const pv = this.#written.get(textAt(this.#claim, 'spec', 'volumeName') ?? '');
+    const pv = this.#volumes().find(({ metadata }) => metadata.name === textAt(this.#claim, 'spec', 'volumeName'));
     return textAt(pv, 'spec', 'csi', 'volumeHandle');
   }
 
@@ -58,7 +75,9 @@ export class Recovery {
     for (const step of STEPS) {
       const input = { namespace: 'shop', manifests: 'm', ...(step === pvRebind && { newClaims: 'replace' }) };
       const told = { impactAt: this.#impactAt, cluster: this.#cluster, choices: this.#choices() };
-      const planned = await planIn(step, input, this.#still(), { ...told, overrides: this.#overrides });
+      const planned = await planIn(step, input, this.#still(), { ...told, overrides: this.#overrides }).catch(
+        asBlocked,
+      );
       said.push(planned);
       if (planned.effect === 'blocked') break;
       if (planned.effect === 'changes') for (const change of changesIn(planned)) this.#perform(change);
@@ -86,7 +105,8 @@ export class Recovery {
       chosen: Object.keys(choices),
       before: (await this.#before) ?? [],
     };
-    return prove(recovered, stillWorld(this.#still()));
+    const still = this.#still();
+    return prove(recovered, stillWorld({ ...still, objects: [...(still.objects ?? []), POD] }));
   }
 
   #choices(): Record<string, string> {
@@ -125,9 +145,14 @@ export class Recovery {
   }
 
   #still(): Still {
-    const { disks, snapshots, dump, dumpedOn, now, noCloud, driver } = this.#account;
+    const { disks, snapshots, dumps, dumpedOn, now, noCloud, driver } = this.#account;
     const claim = { ...MANIFEST, spec: { ...(MANIFEST['spec'] as object), volumeName: dumpedOn } };
-    const text = [claim, ...dump].map((one) => JSON.stringify(one)).join('\n---\n');
+    const files = [{ at: 'git', objects: [claim] }, ...(this.#isNewestFirst ? dumps.toReversed() : dumps)].map(
+      ({ at, objects }, index) => ({
+        path: `/runbooks/m/${index}-${at}.yaml`,
+        text: objects.map((one) => JSON.stringify(one)).join('\n---\n'),
+      }),
+    );
     return {
       objects: [
         nodeObject(),
@@ -138,9 +163,14 @@ export class Recovery {
       ],
       volumes: [...disks.values()],
       snapshots: [...snapshots.values()],
-      files: [{ path: '/runbooks/m/all.yaml', text }],
+      files,
       now,
       noCloud,
     };
   }
+}
+
+function asBlocked(error: unknown): Planned {
+  if (!isDrctlError(error)) throw error;
+  return { effect: 'blocked', because: error.message, next: error.nextSteps };
 }

@@ -17,14 +17,18 @@ export class Truth {
   readonly #best: string | undefined;
 
   /** `disk` is the one that the claim had until the disaster. */
-  constructor(account: Account, { disk: last, name }: Volume) {
+  constructor(account: Account, { disk: last, name, madeAt, boundAt }: Volume, impactAt: string) {
     this.#account = account;
     this.#last = account.dataOn(last);
-    const traced = tracedIn(account);
+    const traced = tracedIn(account, impactAt);
     const own = [...traced].filter((id) => this.#isOwn(id));
     const left = own.filter((id) => account.disks.has(id) || account.snapshots.has(id));
     this.#best = left.map((id) => account.dataOn(id)).toSorted().at(-1); // prettier-ignore
-    this.canBeTold = traced.has(last) || (account.noCloud && account.dumpedOn === name);
+    const named = [account.dumpedOn, ...account.dumped.map((one) => textAt(one, 'spec', 'volumeName'))];
+    // only a PersistentVolume of since then tells that the claim went back to an earlier disk
+    const seen = [...account.volumes.values(), ...account.dumps.flatMap(({ volumes }) => volumes)];
+    const isOnlyEarlier = boundAt > madeAt && !seen.some((one) => one.name === name && one.boundAt === boundAt);
+    this.canBeTold = !isOnlyEarlier && (traced.has(last) || (account.noCloud && named.includes(name)));
   }
 
   get isLeft(): boolean {
@@ -33,7 +37,7 @@ export class Truth {
 
   /** Of a disk, a snapshot or a PersistentVolume. */
   isRight(name: string): boolean {
-    const dumped = this.#account.dump.find(({ metadata }) => metadata.name === name);
+    const dumped = this.#account.dumped.find(({ metadata }) => metadata.name === name);
     const id = this.#account.volumes.get(name)?.disk ?? textAt(dumped, 'spec', 'csi', 'volumeHandle') ?? name;
     return this.#isOwn(id) && this.#account.dataOn(id).startsWith(this.#best ?? '');
   }
@@ -48,15 +52,18 @@ export class Truth {
  * Ids that tags or PersistentVolumes give to the claim, and all that was made of these. A deleted disk no longer says what it was made of.
  * A copy with the tags of another claim or cluster is that one's.
  */
-function tracedIn(account: Account): Set<string> {
-  const [disks, snapshots] = [[...account.disks.values()], [...account.snapshots.values()]];
+function tracedIn(account: Account, impactAt: string): Set<string> {
+  // an old copy of etcd shows a claim that has never left its disk. drctl reads no snapshots for such a claim (docs/cluster-lost.md)
+  const looksUntouched = (account.volumeOf('shop/data')?.boundAt ?? impactAt) < impactAt;
+  const disks = account.noCloud ? [] : [...account.disks.values()];
+  const snapshots = account.noCloud || looksUntouched ? [] : [...account.snapshots.values()];
   const traced = new Set([
     ...[...disks, ...snapshots].flatMap(({ id, tags }) => (namesClaim(tags) ? id : [])),
     ...disks.flatMap(({ id, tags, snapshotId }) =>
       !snapshotId && tags[MADE_AS] === (account.dumpedOn ?? '') ? id : [],
     ),
     ...snapshots.flatMap(({ volumeId, tags }) => (namesClaim(tags) ? volumeId : [])),
-    ...[...account.objects(), ...account.dump.filter(isBound)].flatMap(diskOfClaim),
+    ...[...account.objects(), ...account.dumped.filter((one) => isBound(one) || account.noCloud)].flatMap(diskOfClaim),
   ]);
   for (const from of traced) {
     for (const one of snapshots) if ((one.copiedFrom ?? one.volumeId) === from) traced.add(one.id);

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { expectedClaimsOf } from '../../src/actions/pv/expected-claims.ts';
 import { pvRebuild } from '../../src/actions/pv/rebuild.ts';
 import { agreedIn } from '../../src/inventory/several-dumps.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { planIn } from '../actions/planning.ts';
 import { AFTER, BEFORE, claim, look, readyPod, SINCE, workload, wrongIn } from '../proof/shop.ts';
-import { namespaceObject, nodeObject, pvObject } from './objects.ts';
+import { claimObject, namespaceObject, nodeObject, pvObject } from './objects.ts';
 
 const CLAIM = 'shop/data-db-0';
 const WAS_FREE = { 'pv.kubernetes.io/bound-by-controller': 'yes' };
@@ -71,4 +72,22 @@ it.each([
 ])('of two dumps with one version, the %s tells the later one', (_, later) => {
   const both = [volume(BEFORE, 'Bound', BEFORE), later].map((object) => ({ file: 'dump.yaml', object }));
   for (const all of [both, both.toReversed()]) expect(agreedIn(all, 'shop', SINCE)).toEqual([later]);
+});
+
+it('the last look sees that the claim is not on the dumped volume that a person has chosen', async () => {
+  const other = pvObject({ name: 'pv-1', claim: CLAIM, driver: 'rbd.csi.ceph.com', handle: 'image-1' });
+  const objects = [claim, volume(BEFORE, 'Bound', BEFORE), workload('StatefulSet', 1), readyPod('db-0')];
+  const world = { objects, files: [{ path: '/m/pv.json', text: JSON.stringify(other) }], noCloud: true };
+  const found = await look(world, ['/m'], { choices: { [CLAIM]: 'pv-1' }, chosen: [CLAIM] });
+  expect(JSON.stringify(wrongIn(found))).toContain('is on pv-0, and not on pv-1');
+});
+
+it('of several manifests of one claim, the last dump of before the incident start counts', () => {
+  const all = [
+    [BEFORE, '2Gi'],
+    [AFTER, '3Gi'],
+    ['', '1Gi'],
+  ].map(([createdAt = '', request = '']) => claimObject({ createdAt, request }));
+  for (const manifests of [all, all.toReversed()])
+    expect(expectedClaimsOf({ namespace: 'shop', impactAt: SINCE }, manifests)).toMatchObject([{ request: '2Gi' }]);
 });

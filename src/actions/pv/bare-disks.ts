@@ -53,7 +53,7 @@ export function dumpedIn(
     if (used.has(diskOf(one) ?? '')) return chosen !== one.name;
     // a Bound one has taken its place only if that got the claim afterwards
     const isReplaced = (bound.get(keyOf(one)) ?? []).some(
-      (other) => !isMadeAfter(one.phaseSince, other.phaseSince ?? other.createdAt),
+      (other) => !isMadeAfter(one.phaseSince ?? one.createdAt, other.phaseSince ?? other.createdAt),
     );
     return isReplaced && !isNamed({ pv: one }, chosen);
   };
@@ -183,7 +183,7 @@ export function staleDump(
         ? `${pv.name} may have old data of ${name}: the manifests ${isReleased ? 'show it as Released' : 'have it'}${why}`
         : `the volume of claim ${name} is in doubt: ${late}`,
     next: [
-      'add a dump of the volume that the claim had until the disaster to the manifests, and resume with --accept-definition --because "…"',
+      'if the claim had another volume, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"',
       `if ${pv.name} is right: --choose ${name}=${pv.name}`,
     ],
     lasting: true,

@@ -1,11 +1,12 @@
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
-import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, Use } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { siblingsOf } from '../../inventory/operators/members.ts';
 import type { Operator } from '../../inventory/operators/operator.ts';
 import { definedOf, pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { bestLast } from '../../inventory/several-dumps.ts';
 import { ordinalsOf } from '../../inventory/workloads.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -21,6 +22,8 @@ export interface ClaimSources {
   readonly awaited?: readonly string[];
   /** Claims of members that a StatefulSet has beyond those of its manifest. */
   readonly further?: readonly ExpectedClaim[];
+  /** By the name of a claim. */
+  readonly uses?: ReadonlyMap<string, readonly Use[]>;
   readonly impactAt?: string;
 }
 
@@ -29,8 +32,11 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
   const { namespace } = sources;
   const named = [...(sources.claims ?? []), ...ordinalNames(sources.statefulSets ?? {})];
   const claims = new Map<string, ExpectedClaim>(named.map((name) => [name, { namespace, name }]));
-  // once more for claims alone, so that the order of the files decides nothing
-  const own = manifests.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+  // once more for claims alone: the last one of a name wins
+  const own = bestLast(
+    manifests.filter(({ kind }) => kind === 'PersistentVolumeClaim'),
+    sources.impactAt,
+  );
   for (const claim of [...manifests, ...own].flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
     claims.set(claim.name, claim);
   for (const claim of sources.further ?? []) if (!claims.has(claim.name)) claims.set(claim.name, claim);
@@ -46,7 +52,11 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
     ...claim,
     ...(handles.size > 0 && { handles }),
     ...(unpaired.length > 0 && { unpaired }),
-    ...definedOf({ chosen: sources.choose?.[claim.name], dumpedOn: dumped.get(`${namespace}/${claim.name}`) }),
+    ...definedOf({
+      uses: sources.uses?.get(claim.name),
+      chosen: sources.choose?.[claim.name],
+      dumpedOn: dumped.get(`${namespace}/${claim.name}`),
+    }),
   }));
 }
 

@@ -1,5 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { mayBeGivenUp } from '../../inventory/lately.ts';
+import { isMadeAfter, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { successorsOf } from '../../inventory/successors.ts';
 import type { Survey } from '../../inventory/survey.ts';
@@ -12,13 +12,16 @@ import type { CloudReader } from '../../ports/disks.ts';
  * `known` are the PersistentVolumes of the cluster, and `dumped` those of the manifests: a copy that one of them names has its own claim.
  */
 export async function replacementsIn(
-  { cloud: seen }: Survey,
+  { cloud: seen, claims }: Survey,
   { known, dumped }: Readonly<Record<'known' | 'dumped', readonly PvFacts[]>>,
   cloud: CloudReader,
   impactAt: string | undefined,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const disksOf = (pvs: readonly PvFacts[]) => new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
-  const inUse = disksOf(known.filter((pv) => !mayBeGivenUp(pv, impactAt)));
+  // what somebody has made or bound since shows nothing of the time before
+  const rebound = new Set(claims.filter((one) => isMadeAfter(one.createdAt, impactAt)).map((one) => one.volumeName));
+  const isLate = ({ name, createdAt }: PvFacts): boolean => isMadeAfter(createdAt, impactAt) || rebound.has(name);
+  const inUse = disksOf(known.filter((pv) => !mayBeGivenUp(pv, impactAt) && !isLate(pv)));
   const named = disksOf([...known, ...dumped]);
   const doubted = (seen?.volumes ?? []).filter(({ id }) => !inUse.has(id));
   const found = await successorsOf(doubted, cloud, impactAt);

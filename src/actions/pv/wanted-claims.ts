@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
+import { usesIn } from '../../inventory/dumped-uses.ts';
 import { numberAt } from '../../inventory/fields.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { namesPrimary, operatorOf } from '../../inventory/operators/index.ts';
@@ -68,7 +69,15 @@ export async function wantedClaims(
   const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
   const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint));
-  const sources = { ...sourcesOf(given, situation, databases), awaited, further };
+  const uses = usesIn(
+    withSaved(
+      files.map(({ object }) => object),
+      situation,
+    ),
+    given.namespace,
+    situation.impactAt,
+  );
+  const sources = { ...sourcesOf(given, situation, databases), awaited, further, uses };
   const claims = expectedClaimsOf({ ...sources, claims: named }, objects);
   const beside = await chosenBeside({ claims, objects, databases }, given, world, situation);
   if (beside.length === 0) return { claims, objects, databases };

@@ -252,7 +252,9 @@ metadata:
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}, volumeName: other}
 status: {phase: Bound}
 `;
-    const after = changesIn(await plan({ namespace: 'shop', manifests: 'm' }, exported))[1]?.after;
+    const input = { namespace: 'shop', manifests: 'm' };
+    expect((await plan(input, exported)).because).toContain('a manifest gives other to claim');
+    const after = changesIn(await plan({ ...input, choose: { 'data-kafka-0': 'pv-0' } }, exported))[1]?.after;
     expect(after).toMatchObject({ metadata: { annotations: { team: 'shop', 'drctl/rebind': 'prod-eu/step' } } });
     expect(JSON.stringify(after)).not.toMatch(/dead|bind-completed|selected-node|ownerReferences|"other"/);
   });
