@@ -1,24 +1,11 @@
-import { afterAll, expect, inject, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { assertCode } from '../e2e/program.ts';
 import { approveAll } from './world/approving.ts';
 import { parametersOf } from './world/place.ts';
 import { volumesOf } from './world/playground.ts';
-import { ShippedPlace } from './world/shipped.ts';
+import { openLostApplication } from './world/lost-application.ts';
 
-// The application of 2022 loses every object. Neither Argo CD nor Velero is on the cluster that takes its place.
-const place = await ShippedPlace.open(inject('cluster'), 'argocd-deleted-stateful-app', {
-  runbook: 'cluster-lost',
-  parameters: {
-    namespaces: '[metrics]',
-    manifests: { path: 'manifests' },
-    statefulSets: '{zookeeper: metrics, etcd: metrics, kafka: metrics, storage: metrics}',
-  },
-  install: [],
-  repository: {},
-  backups: [],
-  application: { namespace: 'metrics', manifests: 'manifests', records: 3 },
-  break: [{ loseObjects: 'metrics' }],
-});
+const place = await openLostApplication([{ loseObjects: 'metrics' }]);
 afterAll(() => place.close());
 
 test('cluster-lost puts all eleven claims of the application of 2022 on their old disks, with the printed rights', async () => {

@@ -1,13 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, inject, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { RESOURCES } from '../../src/sandbox/controllers/resources.ts';
 import type { KubeObject } from '../../src/sandbox/types.ts';
 import { assertCode } from '../e2e/program.ts';
 import { approveAll } from './world/approving.ts';
 import { filesIn, parametersOf } from './world/place.ts';
 import { ifNotFound, volumesOf } from './world/playground.ts';
-import { ShippedPlace } from './world/shipped.ts';
+import { openLostApplication } from './world/lost-application.ts';
 
 const DRIVER = 'rook-ceph.rbd.csi.ceph.com';
 const CLASS = 'ceph-block';
@@ -20,20 +20,7 @@ const SETTINGS = {
 };
 
 // No Ceph runs here. The application of 2022 writes its data on EBS, and the test moves each disk to a handle of that driver.
-const place = await ShippedPlace.open(inject('cluster'), 'argocd-deleted-stateful-app', {
-  runbook: 'cluster-lost',
-  parameters: {
-    namespaces: '[metrics]',
-    manifests: { path: 'manifests' },
-    statefulSets: '{zookeeper: metrics, etcd: metrics, kafka: metrics, storage: metrics}',
-    ebs: 'false',
-  },
-  install: [],
-  repository: {},
-  backups: [],
-  application: { namespace: 'metrics', manifests: 'manifests', records: 3 },
-  break: [],
-});
+const place = await openLostApplication([], { ebs: 'false' });
 const { real } = place;
 const { api, cloud } = real.csi;
 
