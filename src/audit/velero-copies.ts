@@ -1,6 +1,7 @@
 import { backupFactsOf, concerns, type BackupFacts } from '../actions/velero/survey.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
+import { backupToDelete } from '../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { counted } from '../model/counted.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -109,8 +110,7 @@ function foreignIn(view: ClusterView, areSchedulesKnown: boolean): (backup: Back
 }
 
 function isToBeDeleted({ object: { metadata } }: Thing, view: ClusterView): boolean {
-  const asksForIt = ({ object }: Thing): boolean =>
-    textAt(object, 'spec', 'backupName') === metadata.name && textAt(object, 'status', 'phase') !== 'Processed';
+  const asksForIt = ({ object }: Thing): boolean => backupToDelete(object) === metadata.name;
   return metadata.deletionTimestamp !== undefined || view.ofKind('velero.io', 'DeleteBackupRequest').some(asksForIt);
 }
 

@@ -43,3 +43,17 @@ test.each([
   });
   expect(after([held, shop, backup('good', 12, 30), request], open)).toEqual(found);
 });
+
+test.each([
+  [{ phase: 'PartiallyFailed' }, ASKED],
+  [{ phase: 'InProgress' }, ASKED],
+  [{ progress: { itemsBackedUp: 7 } }, ASKED],
+  [{ progress: { itemsBackedUp: 9 } }, []],
+])('a backup of file systems expires soon, and the next one has %j', (more, found) => {
+  const withStatus = (one: KubeObject, status: object): KubeObject => ({
+    ...one,
+    status: { ...(one['status'] as object), progress: { itemsBackedUp: 8 }, ...status },
+  });
+  const backups = [withStatus(backup('good', 12, 19, 0), {}), withStatus(backup('next', 16, 30, 0), more)];
+  expect(after([held, shop, ...backups], open)).toEqual(found);
+});

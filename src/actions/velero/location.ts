@@ -55,7 +55,13 @@ export const veleroLocation = defineAction<ReadWorld, Input, Seen | undefined>({
       namespaces: [veleroNamespace],
       worst: 'safe',
     }),
-    ...onEitherCluster({ verbs: [], kinds: ['Backup'], namespaces: [veleroNamespace], atMost: 0, worst: 'safe' }),
+    ...onEitherCluster({
+      verbs: [],
+      kinds: ['Backup', 'Deployment'],
+      namespaces: [veleroNamespace],
+      atMost: 0,
+      worst: 'safe',
+    }),
   ],
   observe: async ({ veleroNamespace, state }, world, { endpoint }, only) => {
     const kube = world.kube(endpoint);

@@ -121,6 +121,7 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
       : []),
     ...proofReads(namespace),
     // what it only looks at: `target rbac` prints the rights to read it from here
+    ...onEitherCluster({ verbs: [], kinds: ['Deployment'], namespaces: [veleroNamespace], atMost: 0, worst: 'safe' }),
     ...[...LOOKED_AT, ...expect.map(({ kind }) => kind)].flatMap((kind) =>
       onEitherCluster({ verbs: [], kinds: [kind], atMost: 0, worst: 'safe' }),
     ),

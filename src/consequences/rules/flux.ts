@@ -36,9 +36,8 @@ export const flux: ConsequenceRule = {
     mayStart(change) || GROUPS.has(groupOf(change.object.apiVersion ?? '')) || VALUES.has(change.object.kind),
   react(event, view) {
     const { was, is } = event;
-    const started = STARTED.filter(([program]) => startedBy(event).includes(program));
-    if (started.length > 0)
-      return started.flatMap(([, group, kind]) => view.ofKind(group, kind).flatMap((one) => missedBy(one, view)));
+    const started = startedIn(event, view);
+    if (started.length > 0) return started.flatMap((one) => missedBy(one, view));
     if (!was) return is ? afterMaking(is, view) : [];
     if (VALUES.has(was.object.kind))
       return is && isDeepStrictEqual(fieldOf(was.object, 'data'), fieldOf(is.object, 'data'))
@@ -62,9 +61,13 @@ export const flux: ConsequenceRule = {
 
 /** The Kustomizations and HelmReleases that may write because of an event. */
 export function fluxWritersAfter(event: ObjectEvent, view: ClusterView): Thing[] {
-  const started = STARTED.filter(([program]) => startedBy(event).includes(program));
-  return [...started.flatMap(([, group, kind]) => view.ofKind(group, kind)), ...steeredBy(event, view)].filter(
-    (one) => !isSuspended(one),
+  return [...startedIn(event, view), ...steeredBy(event, view)].filter((one) => !isSuspended(one));
+}
+
+/** The deployers of a controller that starts. */
+function startedIn(event: ObjectEvent, view: ClusterView): Thing[] {
+  return STARTED.flatMap(([program, group, kind]) =>
+    startedBy(event).includes(program) ? view.ofKind(group, kind) : [],
   );
 }
 

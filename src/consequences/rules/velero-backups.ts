@@ -1,3 +1,4 @@
+import { backupToDelete } from '../../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { isUnfinishedBackup } from '../../inventory/unfinished-backup.ts';
 import { matchesGlob } from '../../model/glob.ts';
@@ -159,8 +160,8 @@ function isHeld({ object }: Thing): boolean {
 const WEEK = 7 * 86_400_000;
 
 /**
- * drctl has kept the backups for a namespace. Those that expire soon may be all that is left of it. That the namespace is back says little:
- * its claims may be gone, or empty. So each backup counts then that no later one replaces.
+ * The backups that expire within a week, and may be the last copy of a namespace that drctl has protected. While the namespace is gone, all
+ * count. Once it is back, its claims may still be gone or empty. So a backup then counts unless a later one replaces it.
  */
 function lastCopies(location: Thing, view: ClusterView): Reaction[] {
   const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
@@ -180,7 +181,7 @@ function lastCopies(location: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * The next backup of its schedule replaces one, unless it has failed, has fewer snapshots, or one of `births` lies between the two: then it
+ * The next backup of its schedule replaces one, unless it has failed, holds less, or one of `births` lies between the two: then it
  * may be a backup of empty disks.
  */
 function unreplaced(backups: readonly Thing[], births: readonly number[]): Thing[] {
@@ -190,7 +191,7 @@ function unreplaced(backups: readonly Thing[], births: readonly number[]): Thing
   );
   const replaces = (next: Thing | undefined, one: Thing): boolean =>
     next !== undefined &&
-    snapshotsIn(next) >= snapshotsIn(one) &&
+    holdsAsMuch(next, one) &&
     !births.some((time) => startOf(one) < time && time <= startOf(next));
   return [...bySchedule.values()].flatMap((all) =>
     all
@@ -204,6 +205,21 @@ function birthsIn(namespace: string, view: ClusterView): number[] {
   return [...view.ofKind('', 'Namespace'), ...view.ofKind('', 'PersistentVolumeClaim')]
     .filter(({ object: { metadata } }) => (metadata.namespace ?? metadata.name) === namespace)
     .map(({ object }) => Date.parse(object.metadata.creationTimestamp ?? ''));
+}
+
+/** A Backup does not count its copies of file systems. Without snapshots, only its errors and its number of objects tell that one is missing. */
+function holdsAsMuch(next: Thing, one: Thing): boolean {
+  const sizeOf = (backup: Thing): number =>
+    snapshotsIn(one) > 0 ? snapshotsIn(backup) : (numberAt(backup.object, 'status', 'progress', 'itemsBackedUp') ?? 0);
+  return (
+    !isUnfinishedBackup(textAt(next.object, 'status', 'phase')) &&
+    errorsIn(next) <= errorsIn(one) &&
+    sizeOf(next) >= sizeOf(one)
+  );
+}
+
+function errorsIn({ object }: Thing): number {
+  return numberAt(object, 'status', 'errors') ?? Number(textAt(object, 'status', 'phase') === 'PartiallyFailed');
 }
 
 function snapshotsIn({ object }: Thing): number {
@@ -224,10 +240,7 @@ function expiryOf({ object }: Thing): number {
 
 /** Backups that have expired, or for which a DeleteBackupRequest waits. */
 function overdue(location: Thing, view: ClusterView, once: string): Reaction[] {
-  const requested = view
-    .ofKind(GROUP, 'DeleteBackupRequest')
-    .filter(({ object }) => textAt(object, 'status', 'phase') !== 'Processed')
-    .map(({ object }) => textAt(object, 'spec', 'backupName'));
+  const requested = view.ofKind(GROUP, 'DeleteBackupRequest').map(({ object }) => backupToDelete(object));
   return backupsIn(location, view).flatMap((thing): Reaction[] => {
     if (expiryOf(thing) <= view.now) return [{ thing, through: `it has expired, and Velero deletes it once ${once}` }];
     const through = `a DeleteBackupRequest waits for it, and Velero may carry that out once ${once}`;

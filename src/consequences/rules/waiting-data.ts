@@ -1,3 +1,4 @@
+import { backupToDelete } from '../../inventory/deletion-requests.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -34,10 +35,8 @@ function waitingIn(one: Thing, view: ClusterView): Waiting[] {
   const { kind, metadata } = one.object;
   if (isReleased(one) && dataOf(one, view) === 'lost')
     return [{ thing: one, why: `${nameOf(one)} has policy Delete and no claim, and its disk is not deleted yet` }];
-  if (isKind(one, 'velero.io', 'DeleteBackupRequest') && textAt(one.object, 'status', 'phase') !== 'Processed') {
-    const name = textAt(one.object, 'spec', 'backupName') ?? '';
-    return [{ thing: one, why: `somebody has asked for the deletion of backup ${name}` }];
-  }
+  const backup = backupToDelete(one.object);
+  if (backup !== undefined) return [{ thing: one, why: `somebody has asked for the deletion of backup ${backup}` }];
   if (metadata.deletionTimestamp === undefined) return [];
   // a claim waits for its pods, and no program of its own
   if (isData(one))
