@@ -23,11 +23,22 @@ export async function readManifests(world: ReadWorld, path: string, baseDir: str
   const files = await world.files(isAbsolute(path) ? path : join(baseDir, path));
   const manifests = files
     .filter((file) => MANIFEST_FILE.test(file.path))
-    .flatMap((file) => manifestsOf({ ...file, path: relative(baseDir, file.path) }));
+    .flatMap((file) => parsedOnce({ ...file, path: relative(baseDir, file.path) }));
   if (manifests.length === 0)
     throw new DrctlError('NoManifests', 'user', `${path} holds no manifest (.yaml, .yml or .json)`, {
       nextSteps: ['check "path": it is taken from the directory of the runbook file'],
     });
+  return manifests;
+}
+
+/** By path. Each step reads its manifests for each of its plans, and a dump of thousands of volumes takes seconds to parse. */
+const PARSED = new Map<string, { readonly text: string; readonly manifests: readonly Manifest[] }>();
+
+function parsedOnce(file: SourceFile): readonly Manifest[] {
+  const known = PARSED.get(file.path);
+  if (known?.text === file.text) return known.manifests;
+  const manifests = manifestsOf(file);
+  PARSED.set(file.path, { text: file.text, manifests });
   return manifests;
 }
 

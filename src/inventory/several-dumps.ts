@@ -24,7 +24,8 @@ export function agreedIn(all: readonly Filed[], namespace: string, impactAt: str
 
 /** The objects, with each PersistentVolume once: its last dump. */
 export function withLastDumps(objects: readonly KubeObject[]): KubeObject[] {
-  const volumes = objects.filter(({ kind }) => kind === 'PersistentVolume');
+  // two paths of a run may lead to one file
+  const volumes = new Set(objects.filter(({ kind }) => kind === 'PersistentVolume'));
   const byName = Map.groupBy(volumes, ({ metadata }) => metadata.name);
   const older = new Set([...byName.values()].flatMap((same) => same.toSorted(newestFirst).slice(1)));
   return objects.filter((one) => !older.has(one));

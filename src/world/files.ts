@@ -80,7 +80,9 @@ function unreadable(path: string, cause: unknown): DrctlError {
 }
 
 function tooLarge(path: string, why: string): DrctlError {
-  return new DrctlError('FilesTooLarge', 'user', `${path}: ${why}`);
+  return new DrctlError('FilesTooLarge', 'user', `${path}: ${why}`, {
+    nextSteps: ['split a large file, and leave out the objects of namespaces that you do not recover'],
+  });
 }
 
 const comparePaths = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -1,6 +1,7 @@
 import { startupRows } from './startup.ts';
 import { duplicatesRows } from './duplicates.ts';
 import { engineRows } from './engine.ts';
+import { lostClusterRows } from './lost-cluster.ts';
 import { proofRows } from './proof.ts';
 import { rebindRows } from './rebind.ts';
 import { keepSection } from './page.ts';
@@ -12,6 +13,7 @@ const GROUPS: Readonly<Record<string, () => Promise<Row[]>>> = {
   engine: engineRows,
   rebind: rebindRows,
   proof: proofRows,
+  'lost-cluster': lostClusterRows,
   duplicates: duplicatesRows,
 };
 

@@ -109,9 +109,9 @@ function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWo
   return {
     volumes: (filter) =>
       Promise.resolve(
-        disks.filter((one) => isAsked(one, one.snapshotId, filter) && (!filter.isFree || one.state === 'available')),
+        asked(disks, (one) => one.snapshotId, filter).filter((one) => !filter.isFree || one.state === 'available'),
       ),
-    snapshots: (filter) => Promise.resolve(copies.filter((one) => isAsked(one, one.volumeId, filter))),
+    snapshots: (filter) => Promise.resolve(asked(copies, (one) => one.volumeId, filter)),
     instances: (ids) =>
       Promise.resolve(
         Object.entries(machines).flatMap(([id, state]) => (ids.includes(id) ? [{ id, state, zone: '' }] : [])),
@@ -120,11 +120,18 @@ function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWo
   };
 }
 
-function isAsked(
-  { id, madeFor, tags }: Noted & { readonly id: string },
-  source: string | undefined,
-  { ids, from, madeFor: claims, tags: wanted = {}, tagged }: CloudFilter,
-): boolean {
+function asked<T extends Noted & { readonly id: string }>(
+  all: readonly T[],
+  sourceOf: (one: T) => string | undefined,
+  filter: CloudFilter,
+): T[] {
+  const [ids, from] = [filter.ids, filter.from].map((list) => list && new Set(list));
+  return all.filter(
+    (one) => (ids?.has(one.id) ?? true) && (from?.has(sourceOf(one) ?? '') ?? true) && hasTags(one, filter),
+  );
+}
+
+function hasTags({ madeFor, tags }: Noted, { madeFor: claims, tags: wanted = {}, tagged }: CloudFilter): boolean {
   const isTheirs =
     claims === undefined ||
     (claims === 'any'
@@ -132,8 +139,6 @@ function isAsked(
       : madeFor.namespace === claims.namespace && (claims.names?.includes(madeFor.name ?? '') ?? true));
   return (
     isTheirs &&
-    (ids?.includes(id) ?? true) &&
-    (from?.includes(source ?? '') ?? true) &&
     (tagged === undefined || tagged in tags) &&
     Object.entries(wanted).every(([key, values]) => values.includes(tags[key] ?? ''))
   );

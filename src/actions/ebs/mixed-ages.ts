@@ -46,7 +46,9 @@ export function mixedAges(
 ): { readonly blocked?: Planned; readonly warnings: readonly string[] } {
   const { objects } = seen;
   const kept = keptIn(restored, disks, seen, situation);
-  const databases = objects.filter((one) => restored.some(({ claim }) => operatorOf(one)?.marksOf(one, claim.name)));
+  const databases = objects.filter(
+    (one) => operatorOf(one) && restored.some(({ claim }) => operatorOf(one)?.marksOf(one, claim.name)),
+  );
   const all = databases.flatMap((database) => conflictsIn(database, restored, kept, objects));
   const warnings = [
     ...all.slice(0, 1).map(({ because }) => because),

@@ -48,6 +48,7 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
+import { snapshotIndex } from './snapshot-index.ts';
 import { lateText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { mixedAges } from './mixed-ages.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
@@ -99,10 +100,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   ]);
   const snapshots = tagged.filter(({ owner }) => owner.is !== 'other');
   const copied = snapshots.flatMap(({ snapshot }) => claimIn(snapshot)?.name ?? []);
+  const left = [...oldDisksIn(seen, situation).keys()];
   const { claims, objects } = await wantedClaims(given, world, situation, (databases) =>
-    Promise.resolve(
-      copied.filter((name) => !isReplacedMember(name, databases, [...oldDisksIn(seen, situation).keys()])),
-    ),
+    Promise.resolve(copied.filter((name) => !isReplacedMember(name, databases, left))),
   );
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
@@ -111,10 +111,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const untagged = seen.cloud
     ? await untaggedSnapshots(given.namespace, open, { objects: [...objects, ...(live ?? [])], pvs }, world)
     : [];
-  const all = [
-    ...snapshots.filter(({ snapshot }) => !untagged.some((one) => one.snapshot.id === snapshot.id)),
-    ...untagged,
-  ];
+  const tied = new Set(untagged.map(({ snapshot }) => snapshot.id));
+  const all = [...snapshots.filter(({ snapshot }) => !tied.has(snapshot.id)), ...untagged];
   const dumped = dumpedClaimsIn([...objects, ...lastBound(situation, targetTime(world))], given.namespace);
   const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
   const orphans =
@@ -221,9 +219,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   );
   const zones = new Map([...kept].map(([name, { zone }]) => [name, zone]));
   const oldZones = new Map([...zones].filter(([name]) => !isMadeAfter(kept.get(name)?.createTime, situation.impactAt)));
+  const objects = seen.objects.filter(({ kind }) => !kind.startsWith('PersistentVolume'));
   const placed = found.map((one) => ({
     ...one,
-    ...placeFor(one.claim, { objects: seen.objects, classes: seen.classes, nodes, zones, oldZones, volumes }),
+    ...placeFor(one.claim, { objects, classes: seen.classes, nodes, zones, oldZones, volumes }),
   }));
   const guessed = guessText(placed.flatMap(({ claim, isGuess }) => (isGuess ? claim.name : [])));
   if (!nodes.some(({ usable, zone }) => usable && zone !== undefined))
@@ -269,24 +268,25 @@ function lookThrough(
   const { impactAt } = situation;
   const when = { newClaims: 'replace' as const, ...(impactAt !== undefined && { impactAt }) };
   const matches = matchVolumes(seen.survey, seen.expected, when);
+  const [ownOf, movedOf] = [snapshotIndex(seen.snapshots), snapshotIndex(seen.moved)];
+  const about = (match: Match): Seen => ({ ...seen, snapshots: ownOf(match), moved: movedOf(match) });
   // a person may have chosen a snapshot; who chose a volume wants no new one
-  const without = matches.flatMap(({ candidates, setAside, claim }) => {
-    const { chosen } = claim;
-    if (chosen !== undefined)
-      return chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen, impactAt)) ? [claim] : [];
-    return candidates.length === setAside.length ? [claim] : [];
-  });
+  const without = matches.filter(({ candidates, setAside, claim: { chosen } }) =>
+    chosen === undefined
+      ? candidates.length === setAside.length
+      : chosen.startsWith('snap-') && !candidates.some((one) => isNamed(one, chosen, impactAt)),
+  );
   // pv/rebuild gives a claim the disk that the manifests name
   const named = new Set(
     seen.holders.flatMap(({ claim, all }) => (all.some(({ by }) => by === 'manifests') ? claim.name : [])),
   );
   const choices = without
-    .filter(({ name }) => !named.has(name))
-    .map((claim) => choiceFor(claim, [...seen.snapshots, ...seen.moved], situation));
+    .filter(({ claim }) => !named.has(claim.name))
+    .map((match) => choiceFor(match.claim, [...ownOf(match), ...movedOf(match)], situation));
   const found = choices.flatMap(({ claim, only }): Found[] => (only ? [{ claim, snapshot: only }] : []));
   const unclear = [
     ...choices.filter(({ several, pending }) => several ?? pending),
-    ...matches.flatMap((match) => doubtOf(match, seen, situation) ?? []),
+    ...matches.flatMap((match) => doubtOf(match, about(match), situation) ?? []),
   ];
   const made = matches.flatMap(({ candidates, claim: { chosen } }) =>
     candidates
@@ -295,9 +295,8 @@ function lookThrough(
         cloud && isOwnCopy(cloud, situation) && isRestored(cloud, situation) ? (cloud.snapshotId ?? []) : [],
       ),
   );
-  const used = [...seen.snapshots, ...seen.moved]
-    .map(({ snapshot }) => snapshot)
-    .filter(({ id }) => made.includes(id) || found.some(({ snapshot }) => snapshot.id === id));
+  const ids = new Set([...made, ...found.map(({ snapshot }) => snapshot.id)]);
+  const used = [...seen.snapshots, ...seen.moved].map(({ snapshot }) => snapshot).filter(({ id }) => ids.has(id));
   const claims = new Map(seen.expected.map((claim) => [claim.name, claim]));
   const restored = used.flatMap((snapshot) => {
     const claim = claims.get(claimIn(snapshot)?.name ?? '');
@@ -307,7 +306,7 @@ function lookThrough(
     ...sinceText(used),
     ...mixedAges(restored, oldDisksIn(seen.survey, situation), seen, situation).warnings,
     ...unsaidText(used),
-    ...matches.flatMap((match) => newerText(match, seen, situation)),
+    ...matches.flatMap((match) => newerText(match, about(match), situation)),
   ];
   return { found, unclear, choices, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
 }

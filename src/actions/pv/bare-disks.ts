@@ -6,7 +6,7 @@ import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { diskKeysOf } from '../../inventory/same-disk.ts';
 import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
+import { ec2VolumeIdOf, isDisk, namesOfVolume } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -73,6 +73,30 @@ interface Sources {
   readonly survey: Survey;
 }
 
+interface Indexed extends Sources {
+  /** The dumped volumes that name this claim, or that it or a choice names. */
+  readonly dumpsFor: (claim: ExpectedClaim) => KubeObject[];
+  readonly disks: ReadonlyMap<string, CloudVolume>;
+}
+
+/** For `barestOf`: ten thousand claims do not each go through all dumps. */
+export function indexed(sources: Sources): Indexed {
+  const keyed = sources.dumped.flatMap((dump) => {
+    const pv = pvFactsOf(dump);
+    const claim = pv.claim ? [`${pv.claim.namespace}/${pv.claim.name}`] : [];
+    return [...claim, ...namesOfVolume(pv)].map((key) => ({ key, dump }));
+  });
+  const byKey = Map.groupBy(keyed, ({ key }) => key);
+  return {
+    ...sources,
+    disks: new Map(sources.survey.cloud?.volumes.map((disk) => [disk.id, disk])),
+    dumpsFor: ({ namespace, name, wasOn = '', chosen = '' }) => {
+      const found = [`${namespace}/${name}`, wasOn, chosen].flatMap((key) => byKey.get(key) ?? []);
+      return [...new Set(found.map(({ dump }) => dump))];
+    },
+  };
+}
+
 /** By the id of a disk: the claim of another namespace that the manifests give it to. Tags still name the claim for which a disk was made. */
 export function movedAwayIn(dumped: readonly KubeObject[], namespace: string): ReadonlyMap<string, string> {
   return new Map(
@@ -103,20 +127,20 @@ export function movedAwayText(matches: readonly Match[], movedAway: ReadonlyMap<
  */
 export function barestOf(
   { claim, candidates, setAside }: Match,
-  { dumped, movedAway, survey: { cloud, volumes, strayed = [] } }: Sources,
+  { dumpsFor, disks: byId, movedAway, survey: { cloud, volumes, strayed = [] } }: Indexed,
   situation: Situation,
 ): { readonly only?: Bare; readonly several?: readonly string[] } {
   const { impactAt } = situation;
   const left = candidates.filter((one) => !setAside.includes(one));
   const disks = left.flatMap(({ pv, under, cloud: disk }) => (pv || under || !disk ? [] : [disk]));
   const { chosen } = claim;
-  const dumps = dumped.flatMap((dump): Bare[] => {
+  const dumps = dumpsFor(claim).flatMap((dump): Bare[] => {
     const { claim: of, handle } = pvFactsOf(dump);
     const isOwn = of
       ? (of.namespace === claim.namespace && of.name === claim.name) || dump.metadata.name === chosen
       : dump.metadata.name === claim.wasOn || (chosen !== undefined && isNamed(asCandidate({ dump }), chosen));
     if (!isOwn) return [];
-    const disk = cloud?.volumes.find(({ id }) => id === handle);
+    const disk = byId.get(handle ?? '');
     // its disk may be gone as well
     return disk ? [{ dump, disk }] : cloud && ec2VolumeIdOf(handle) !== undefined ? [] : [{ dump }];
   });

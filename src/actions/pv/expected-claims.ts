@@ -69,8 +69,9 @@ function claimsOfOperators(
   const names = [...new Set([...known.keys(), ...awaited])].toSorted();
   return manifests.flatMap((database) => {
     const operator = (database.metadata.namespace ?? namespace) === namespace ? operatorOf(database) : undefined;
+    if (!operator) return [];
     return withSiblings(names, database, operator, manifests).flatMap((name): ExpectedClaim[] => {
-      const marks = operator?.marksOf(database, name);
+      const marks = operator.marksOf(database, name);
       if (!marks) return [];
       const claim = known.get(name) ?? { namespace, name };
       const labels = { ...marks.labels, ...claim.labels };
@@ -90,13 +91,13 @@ function claimsOfOperators(
 function withSiblings(
   names: readonly string[],
   database: KubeObject,
-  operator: Operator | undefined,
+  operator: Operator,
   beside: readonly KubeObject[],
 ): string[] {
-  const own = names.filter((name) => operator?.marksOf(database, name));
+  const own = names.filter((name) => operator.marksOf(database, name));
   const siblings = own.flatMap((name) => siblingsOf(database, name, beside));
   // a member without a volume would start empty, and nobody would have said so
-  const members = own.length === 0 ? [] : (operator?.allClaimsOf?.(database) ?? []);
+  const members = own.length === 0 ? [] : (operator.allClaimsOf?.(database) ?? []);
   return [...new Set([...own, ...siblings, ...members])].toSorted();
 }
 

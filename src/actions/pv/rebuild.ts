@@ -25,6 +25,7 @@ import { volumeForDisk } from './volume-for-disk.ts';
 import {
   barestOf,
   earlierIn,
+  indexed,
   keptOf,
   type Bare,
   dumpedIn,
@@ -124,7 +125,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),
   );
   const dumped = dumpedIn(objects, pvs, situation);
-  const named = [...dumped.map((one) => pvFactsOf(one).handle), ...claims.map(({ chosen }) => chosen)];
+  const handles = new Set(dumped.map((one) => pvFactsOf(one).handle));
+  const named = [...handles, ...claims.map(({ chosen }) => chosen)];
   const disks = named.flatMap((one) => ec2VolumeIdOf(one) ?? []);
   const [seen, classes] = await Promise.all([
     survey(world, { ...scope, disks }),
@@ -151,7 +153,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     ),
     copied: await copiedClaims(given.namespace, seen, world, situation),
     off: await machinesOff(seen, world),
-    over: pvs.filter((pv) => isDisk(pv) && dumped.some((one) => pvFactsOf(one).handle === pv.handle)),
+    over: pvs.filter((pv) => isDisk(pv) && handles.has(pv.handle)),
   };
 }
 
@@ -173,9 +175,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     ...(situation.impactAt !== undefined && { impactAt: situation.impactAt }),
   };
   const taken = new Set(seen.taken);
+  const sources = indexed(seen);
   const options = matchVolumes(seen.survey, seen.expected, when).map((match) => ({
     match,
-    ...barestOf(match, seen, situation),
+    ...barestOf(match, sources, situation),
   }));
   const unclear = options.find(({ several }) => several);
   if (unclear?.several) return askWhich(unclear.match, unclear.several, seen.dumped, situation);
