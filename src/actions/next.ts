@@ -48,3 +48,8 @@ export function addStepLine(uses: string, input: string, gate: 'asks' | 'none' =
 export function setAsideLine(namespace: string, claims: readonly string[]): string {
   return addStepLine('pv/set-aside', `namespace: ${namespace}, claims: [${claims.join(', ')}]`, 'asks');
 }
+
+/** An old dump may have a claim that was renamed since, or a member that was replaced. */
+export function unusedClaimLine(claim: string): string {
+  return `if ${claim} was no longer in use, take it and its volume out of the manifests, and resume with --accept-definition --because "…"`;
+}

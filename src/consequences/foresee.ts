@@ -20,13 +20,13 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
  * volume that an earlier one keeps is kept. One that would lose data is never sent, so those after it do not build on it.
  */
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
-  return async (changes, world) => {
+  return async (changes, world, cluster) => {
     const idle = await idlePrograms(changes, world);
     const concerned = changes.filter((change) => idle.length > 0 || rules.some((rule) => rule.concerns(change)));
     if (concerned.every(onlyStops)) return changes.map(() => []);
     const mustLook =
       idle.length > 0 || concerned.some((change) => rules.some((rule) => rule.alone !== true && rule.concerns(change)));
-    const view = mustLook ? await lookAround(concerned, world) : new ClusterView({ now: targetTime(world) });
+    const view = mustLook ? await lookAround(concerned, world, cluster) : new ClusterView({ now: targetTime(world) });
     for (const program of idle) view.put(program);
     return consequencesIn(view, changes, rules);
   };

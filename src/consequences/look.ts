@@ -9,6 +9,7 @@ import type { Change } from '../model/change.ts';
 import { type DrctlError, isDrctlError } from '../model/errors.ts';
 import type { JsonObject } from '../model/json.ts';
 import { groupOf } from '../model/object-ref.ts';
+import type { OwnCluster } from '../model/target.ts';
 import {
   CANNOT_SEE,
   isForbidden,
@@ -44,7 +45,11 @@ const AT_ONCE = 8;
 const DEEPEST = 10;
 
 /** Reads, once for all of these Changes, every object that the rules look at, and the owners of data up to the last. */
-export async function lookAround(changes: readonly Change[], world: ReadWorld): Promise<ClusterView> {
+export async function lookAround(
+  changes: readonly Change[],
+  world: ReadWorld,
+  cluster?: OwnCluster,
+): Promise<ClusterView> {
   const things: Thing[] = [];
   const hidden: HiddenOwner[] = [];
   const closed = new Set<string>();
@@ -92,7 +97,7 @@ export async function lookAround(changes: readonly Change[], world: ReadWorld): 
     !apart && changes.length > 0 && !unread.has('Application') && showsArgocd(things, changes, targetTime(world));
   if (mayBeSpoke && !(await world.kube('cluster').resource(ARGO, 'Application'))) unread.add('Application');
   const applied = await appliedOf(changes, world);
-  const known = await withStrays(things, changes, world);
+  const known = await withStrays(things, changes, world, cluster);
   return new ClusterView({ now: targetTime(world), things: known, hidden, closed, unread, failed, apart, applied });
 }
 
@@ -104,6 +109,7 @@ async function withStrays(
   things: readonly Thing[],
   changes: readonly Change[],
   world: ReadWorld,
+  cluster: OwnCluster | undefined,
 ): Promise<readonly Thing[]> {
   const places = placesOfClaims(
     changes,
@@ -113,7 +119,7 @@ async function withStrays(
   const endpoint = 'cluster';
   const isVolume = (one: Thing): boolean => one.endpoint === endpoint && one.object.kind === 'PersistentVolume';
   const pvs = things.filter(isVolume).map(({ object }) => pvFactsOf(object));
-  const strays = await straysIn(places, pvs, world, { endpoint });
+  const strays = await straysIn(places, pvs, world, { endpoint, ...(cluster?.lost && { cluster }) });
   const owners = await ownersOfFree(pvs, world);
   const known = things.map((one): Thing => {
     const claimRef = isVolume(one) ? owners.get(one.object.metadata.name) : undefined;

@@ -7,13 +7,21 @@ import { namesOfVolume } from './volume-handle.ts';
 
 /** A dump shows that a claim was on a PersistentVolume. */
 export interface Use {
+  /** `namespace/name`. */
   readonly claim: string;
   readonly volume: string;
   /** Undefined where only the claim was dumped. */
   readonly handle: string | undefined;
+  /** `Block`, or the type of its filesystem, where the dump says it. */
+  readonly format?: string | undefined;
   /** In ms since 1970. The claim may have stayed there for longer. Infinity where the manifest has no times: it may be the latest. */
   readonly at: number;
 }
+
+/** All that the manifests show of the time before the incident start. */
+export type Uses = Readonly<
+  Record<'byClaim' | 'byVolume' | 'byHandle', ReadonlyMap<string | undefined, readonly Use[]>>
+>;
 
 /** A claim that should be there again, with what its manifest asks for, as far as there is one. */
 export interface ExpectedClaim {
@@ -32,8 +40,9 @@ export interface ExpectedClaim {
   readonly wasOn?: string;
   /** The PersistentVolume that the manifests give the claim. Not from a dump of after the incident start. */
   readonly dumpedOn?: string;
-  /** What all dumps show of its volumes before the incident start. */
-  readonly uses?: readonly Use[];
+  /** RFC 3339: when it was made, where its manifest is a dump. */
+  readonly madeAt?: string;
+  readonly uses?: Uses;
   /** The disks of all PersistentVolumes of the manifests, by their names. */
   readonly handles?: ReadonlyMap<string, string | undefined>;
   /** PersistentVolumes of the manifests that name no claim, and that no claim names. */

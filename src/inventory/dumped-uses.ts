@@ -1,51 +1,63 @@
 import type { KubeObject } from '../ports/read-world.ts';
-import type { OwnVolume, Use } from './candidate.ts';
+import type { OwnVolume, Use, Uses } from './candidate.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
 import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
+import { isDisk } from './volume-handle.ts';
 
-/** By the name of a claim of the namespace: what all dumps show of its volumes before the incident start. */
-export function usesIn(
-  objects: readonly KubeObject[],
-  namespace: string,
-  impactAt: string | undefined,
-): ReadonlyMap<string, readonly Use[]> {
+/** Which claim had which volume before the incident start, by all dumps. `fallback` is the namespace of a claim whose manifest has none. */
+export function usesIn(objects: readonly KubeObject[], fallback: string, impactAt: string | undefined): Uses {
   const volumes = objects.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
   const handles = new Map(volumes.map(({ name, handle }) => [name, handle]));
   const ofVolumes = volumes.flatMap((pv): Use[] => {
-    if (pv.claim?.namespace !== namespace) return [];
-    const isUndated = (pv.createdAt ?? pv.phaseSince) === undefined && !isLeft(pv);
-    return [
-      { claim: pv.claim.name, volume: pv.name, handle: pv.handle, at: isUndated ? Infinity : lastUseOf(pv, impactAt) },
-    ];
+    const { claim, name, handle } = pv;
+    return claim
+      ? [
+          {
+            claim: `${claim.namespace}/${claim.name}`,
+            volume: name,
+            handle,
+            format: formatOf(pv),
+            at: lastUseOf(pv, impactAt),
+          },
+        ]
+      : [];
   });
   const ofClaims = objects.flatMap(({ kind, metadata, spec, status }): Use[] => {
     const volume = kind === 'PersistentVolumeClaim' ? textAt(spec, 'volumeName') : undefined;
-    if (!volume || (metadata.namespace ?? namespace) !== namespace || textAt(status, 'phase') === 'Pending') return [];
-    const at = metadata.creationTimestamp ? timeOf(metadata.creationTimestamp, impactAt) : Infinity;
-    return [{ claim: metadata.name, volume, handle: handles.get(volume), at }];
+    if (!volume || textAt(status, 'phase') === 'Pending') return [];
+    const { namespace = fallback, name, creationTimestamp } = metadata;
+    const at = creationTimestamp ? timeOf(creationTimestamp, impactAt) : Infinity;
+    return [{ claim: `${namespace}/${name}`, volume, handle: handles.get(volume), at }];
   });
-  return Map.groupBy(
-    [...ofVolumes, ...ofClaims].filter(({ at }) => at > 0),
-    ({ claim }) => claim,
-  );
+  const all = [...ofVolumes, ...ofClaims].filter(({ at }) => at > 0);
+  return {
+    byClaim: Map.groupBy(all, ({ claim }) => claim),
+    byVolume: Map.groupBy(all, ({ volume }) => volume),
+    byHandle: Map.groupBy(all, ({ handle }) => handle),
+  };
 }
 
-/**
- * The last time at which a volume is known to have had its claim, up to the incident start. In ms since 1970, and 0 where it tells none.
- * Kubernetes before 1.29 does not say since when a volume is in its phase: then only its birth is known.
- */
+/** For `Use.format`. */
+export function formatOf({ volumeMode, fsType }: PvFacts): string | undefined {
+  return volumeMode === 'Block' ? volumeMode : fsType;
+}
+
+/** For `Use.at`. It is 0 where the dump shows no use before the incident start. */
 function lastUseOf(pv: PvFacts, impactAt: string | undefined): number {
   const { createdAt, phase, phaseSince } = pv;
   if (isMadeAfter(createdAt, impactAt)) return 0;
-  if (phaseSince === undefined || !isLeft(pv))
-    return Math.max(timeOf(createdAt, impactAt), phase === 'Bound' ? timeOf(phaseSince, impactAt) : 0);
+  if (phase !== 'Released' && phase !== 'Failed')
+    return (createdAt ?? phaseSince) === undefined ? Infinity : boundAt(pv, impactAt);
   // the next volume may get the claim within the same second
-  return (timeOf(phaseSince, impactAt) || Date.parse(impactAt ?? '')) - 1;
+  return phaseSince === undefined
+    ? boundAt(pv, impactAt)
+    : (timeOf(phaseSince, impactAt) || Date.parse(impactAt ?? '')) - 1;
 }
 
-function isLeft({ phase }: PvFacts): boolean {
-  return phase === 'Released' || phase === 'Failed';
+/** Kubernetes before 1.29 does not say since when a volume is in its phase. Then the time counts at which it was made. */
+function boundAt({ createdAt, phase, phaseSince }: PvFacts, impactAt: string | undefined): number {
+  return Math.max(timeOf(createdAt, impactAt), phase === 'Bound' ? timeOf(phaseSince, impactAt) : 0);
 }
 
 function timeOf(time: string | undefined, impactAt: string | undefined): number {
@@ -53,30 +65,36 @@ function timeOf(time: string | undefined, impactAt: string | undefined): number 
 }
 
 /**
- * The other volumes that a claim may have had after this one, the last first. The cluster alone does not tell: somebody may have applied an
- * old dump, or restored an old copy of etcd. Both pv/rebind and the last look ask this.
+ * What may have come after the claim (`namespace/name`) had this volume: it had another volume, or another claim had this one. The last comes
+ * first. The cluster alone does not tell: somebody may have applied an old dump, or restored an old copy of etcd.
  */
 export function laterUses(
+  claim: string,
   { pv, cloud }: Pick<OwnVolume, 'pv' | 'cloud'>,
-  uses: readonly Use[],
+  { byClaim, byVolume, byHandle }: Uses,
   impactAt: string | undefined,
 ): Use[] {
-  const isOwn = ({ volume, handle }: Use): boolean =>
-    volume === pv.name || (handle === undefined ? volume === cloud?.madeFor.pv : handle === pv.handle);
-  const own = uses
-    .filter(isOwn)
-    .map(({ at }) => at)
-    .filter(Number.isFinite);
-  const until = Math.max(lastUseOf(pv, impactAt), timeOf(cloud?.createTime, impactAt), ...own);
-  return uses
-    .filter((one) => !isOwn(one) && one.at >= until)
-    .toSorted((a, b) => b.at - a.at)
-    .filter((one, index, all) => all.findIndex(({ volume }) => volume === one.volume) === index);
+  const isOwn = ({ claim: user, volume, handle }: Use): boolean =>
+    user === claim &&
+    (volume === pv.name || (handle === undefined ? volume === cloud?.madeFor.pv : handle === pv.handle));
+  // several claims may share a file system
+  const ofDisk = isDisk(pv) ? byHandle.get(pv.handle ?? '') : [];
+  const ofVolume = byVolume.get(pv.name)?.filter(({ handle = pv.handle }) => handle === pv.handle);
+  const uses = [byClaim.get(claim), ofVolume, ofDisk].flatMap((some) => some ?? []);
+  const own = uses.filter(isOwn).map(({ at }) => at);
+  // When the live volume was released does not count. pv/rebind changes that time, and must not come to another answer half-way.
+  const until = Math.max(boundAt(pv, impactAt), timeOf(cloud?.createTime, impactAt), ...own.filter(Number.isFinite));
+  const later = uses.filter((one) => !isOwn(one) && one.at >= until).toSorted((a, b) => b.at - a.at);
+  return later.filter((one) => later.find(({ volume }) => volume === one.volume) === one);
 }
 
-/** A sentence without its full stop. `claim` is `namespace/name`. */
+/** A sentence without its full stop. */
 export function laterUseText(claim: string, volume: string, later: Use): string {
-  if (later.at === Infinity) return `${volume} may have old data: a manifest gives ${later.volume} to claim ${claim}`;
-  const time = `${new Date(later.at).toISOString().slice(0, 16)}Z`;
-  return `${volume} may have old data: a dump shows that claim ${claim} had ${later.volume} at ${time}`;
+  const doubt =
+    later.claim === claim
+      ? `${volume} may have old data`
+      : `${volume} of claim ${claim} may have the data of another claim`;
+  const what = later.claim === claim ? later.volume : 'it';
+  if (later.at === Infinity) return `${doubt}: a manifest gives ${what} to claim ${later.claim}`;
+  return `${doubt}: a dump shows that claim ${later.claim} had ${what} at ${new Date(later.at).toISOString().slice(0, 16)}Z`;
 }

@@ -1,10 +1,11 @@
 import { commandLine } from '../model/quote.ts';
+import { retainLine } from '../model/retain-line.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { laterUses, laterUseText } from './dumped-uses.ts';
+import { formatOf, laterUses, laterUseText } from './dumped-uses.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isProvisioned, isYounger } from './new-volumes.ts';
-import { ec2VolumeIdOf } from './volume-handle.ts';
+import { ec2VolumeIdOf, isDisk } from './volume-handle.ts';
 
 /**
  * The manifests have the PersistentVolume of a claim under its name, and on another disk. Somebody may have restored the data there, and
@@ -40,18 +41,20 @@ export function otherDiskProblems(
   ];
 }
 
-/** A dump shows the claim on another volume, later than on this one. Other rules judge a volume that is new or restored. */
+/** A dump shows that the claim and this volume have parted. Other rules judge a volume that is new or restored. */
 export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt: string | undefined): Problem[] {
   const when = impactAt === undefined ? {} : { impactAt };
   const isNew = isNewer(own, when) || (isYounger(own, when) && isProvisioned(own.pv));
   if (!claim.uses || claim.chosen !== undefined || isNew || isRestored(own, impactAt)) return [];
-  const later = laterUses(own, claim.uses, impactAt);
-  if (!later[0]) return [];
   const name = `${claim.namespace}/${claim.name}`;
-  const next = later.map(({ volume, handle }) =>
-    handle === undefined
-      ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
-      : `if ${volume} is right: --choose ${name}=${volume}`,
+  const later = laterUses(name, own, claim.uses, impactAt);
+  if (!later[0]) return [];
+  const others = later.filter((one) => one.claim === name);
+  const next = (others.length > 0 ? others : [{ volume: 'another volume', handle: undefined }]).map(
+    ({ volume, handle }) =>
+      handle === undefined
+        ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
+        : `if ${volume} is right: --choose ${name}=${volume}`,
   );
   const text = laterUseText(name, own.pv.name, later[0]);
   return [
@@ -60,6 +63,28 @@ export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt:
       text,
       next: [...next, `if ${own.pv.name} is right: --choose ${name}=${own.cloud?.id ?? own.pv.name}`],
     },
+  ];
+}
+
+/** Somebody has written the PersistentVolume anew, and not as its dump is. The kubelet formats a raw disk that it takes for a filesystem. */
+export function otherFormatProblems(
+  { pv }: OwnVolume,
+  { uses }: ExpectedClaim,
+  impactAt: string | undefined,
+): Problem[] {
+  const dumps = (uses?.byHandle.get(pv.handle ?? '') ?? []).filter(({ format }) => format !== undefined);
+  const was = dumps.toSorted((a, b) => b.at - a.at)[0]?.format;
+  // drivers take ext4 where no type is named
+  const is = formatOf(pv) ?? 'ext4';
+  if (was === undefined || was === is || !isDisk(pv) || !isMadeAfter(pv.createdAt, impactAt)) return [];
+  const harm = was === 'Block' ? 'The first pod would FORMAT it' : 'A pod may be unable to use it';
+  const next = [
+    `keep its disk first: ${retainLine(pv.name)}`,
+    `stop its pods, and delete its claim, if there is one. Then delete this PersistentVolume, and let pv/rebuild make it from the manifests: kubectl delete pv ${pv.name}`,
+    'if the manifests are wrong, correct them, and resume with --accept-definition --because "…"',
+  ];
+  return [
+    { code: 'volume-mode', text: `${pv.name} takes its disk for ${is}, and the manifests say ${was}. ${harm}`, next },
   ];
 }
 

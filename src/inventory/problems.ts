@@ -10,7 +10,7 @@ import {
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
 import { newClaimProblems, isNewer } from './new-volumes.ts';
-import { laterUseProblems, otherDiskProblems } from './other-disk.ts';
+import { laterUseProblems, otherDiskProblems, otherFormatProblems } from './other-disk.ts';
 import { folderDoubt } from './node-folders.ts';
 import { attachmentProblems, zoneProblems } from './placement.ts';
 import type { PvFacts } from './persistent-volume.ts';
@@ -46,6 +46,7 @@ export function problemsOf(question: Question): Problem[] {
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
     ...laterUseProblems(own, question.claim, question.impactAt),
+    ...otherFormatProblems(own, question.claim, question.impactAt),
     ...zoneProblems(own, question.survey),
     ...folderProblems(own, question),
     ...attachmentProblems(own, question.survey),

@@ -1,5 +1,5 @@
 import { backupLabelOf } from '../inventory/backup-label.ts';
-import type { Use } from '../inventory/candidate.ts';
+import type { Uses } from '../inventory/candidate.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import type { Source } from '../inventory/copies.ts';
 import { type BackupTimes, type FileRestore, isFilled } from '../inventory/file-restores.ts';
@@ -61,8 +61,7 @@ export interface Ground {
   readonly lost: readonly string[];
   /** By the name of a claim: the disk that a PersistentVolume of the manifests gives it. */
   readonly dumped: ReadonlyMap<string, string>;
-  /** By the name of a claim: what all dumps show of its volumes before the incident start. */
-  readonly uses: ReadonlyMap<string, readonly Use[]>;
+  readonly uses: Uses;
   /** The PersistentVolumes of the manifests, by name. */
   readonly dumps: ReadonlyMap<string, PvFacts>;
   /** By `namespace/name` of a claim: the PersistentVolume that the manifests give it. */

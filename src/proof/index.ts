@@ -172,6 +172,7 @@ async function claimsIn(
   const claims = found.filter(({ scratch }) => scratch === undefined);
   const strays = await straysIn([namespace], volumes, world, {
     endpoint,
+    ...(cluster?.lost && { cluster }),
     ...(since !== undefined && { impactAt: since }),
   });
   const owned = withOwners(volumes, strays);

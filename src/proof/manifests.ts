@@ -1,4 +1,4 @@
-import type { Use } from '../inventory/candidate.ts';
+import type { Uses } from '../inventory/candidate.ts';
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
 import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/dumped-claims.ts';
 import { usesIn } from '../inventory/dumped-uses.ts';
@@ -41,8 +41,7 @@ export interface FromManifests {
   readonly dumped: readonly DumpedClaim[];
   /** The PersistentVolume that they give each claim, by `namespace/name`. A claim without a namespace is in the given one. */
   readonly pairedIn: (namespace: string, impactAt: string | undefined) => ReadonlyMap<string, string>;
-  /** By the name of a claim: what all dumps show of its volumes before the incident start. */
-  readonly usesIn: (namespace: string, impactAt: string | undefined) => ReadonlyMap<string, readonly Use[]>;
+  readonly usesIn: (namespace: string, impactAt: string | undefined) => Uses;
   /** Claims of which they have a VolumeSnapshot. Without a namespace where the manifest names none. */
   readonly snapshotted: readonly { readonly namespace: string | undefined; readonly name: string }[];
   /** Some pod of them mounts a claim. */

@@ -94,9 +94,7 @@ function onlyDumped({ namespace, claims, volumes, dumped, choices, sources }: Pl
         ? `. ${volume} of the manifests waits for it, until its program makes the claim. To make it now: --choose ${namespace}/${name}=${volume}`
         : `, and neither is ${volume}, which the manifests have for it`;
       const why =
-        user === undefined
-          ? unused
-          : `. Claim ${user} has the data of ${disk ?? volume}, which the manifests have for it`;
+        user === undefined ? unused : `. The manifests give it ${disk ?? volume}, and claim ${user} has that data now`;
       return [
         { state: 'unseen', text: `Claim ${namespace}/${name} is not there${why}`, look: `kubectl get pv ${volume}` },
       ];
@@ -140,7 +138,7 @@ function leftAside({ namespace, claims, volumes, disks, since, isSaid, began, se
     .map(({ name }) => name);
   if (names.length === 0) return [];
   const which = `${names.slice(0, 3).join(', ')}${names.length > 3 ? ` and ${names.length - 3} more` : ''}`;
-  const text = `What was written to ${which} after the incident start is still there. No claim uses that data`;
+  const text = `If anything was written to ${which} after the incident start, it is still there. No claim uses that data`;
   return [{ state: 'ok', text, exchanged: text }];
 }
 

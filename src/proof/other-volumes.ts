@@ -37,8 +37,12 @@ export function besideLater(claim: ClaimFacts, pv: PvFacts, at: Indexed): Findin
     look: `kubectl describe pv ${pv.name}`,
   });
   const cloud = at.disks?.get(diskOf(pv));
-  const [later] = laterUses({ pv, ...(cloud && { cloud }) }, at.uses.get(claim.name) ?? [], at.since);
-  if (later) return doubt(laterUseText(name, pv.name, later), later.handle && later.volume);
+  const [later] = laterUses(name, { pv, ...(cloud && { cloud }) }, at.uses, at.since);
+  if (later)
+    return doubt(
+      laterUseText(name, pv.name, later),
+      later.claim === name && later.handle !== undefined ? later.volume : undefined,
+    );
   const bare = at.bare.get(claim.name)?.[0]?.disk;
   return bare && cloud && isMadeAfter(bare.createTime, cloud.createTime)
     ? doubt(`${pv.name} may have old data: the newer disk ${bare.id} has the tags of claim ${name} too`, bare.id)

@@ -86,7 +86,7 @@ it('tells of data that is there and that no claim has, although all else is as i
   const found = await look({ objects: [...(WELL.objects ?? []), aside], volumes });
   expect(wrongIn(found)).toEqual([]);
   expect(found.flatMap(({ exchanged }) => exchanged ?? [])).toEqual([
-    expect.stringContaining('What was written to pv-1'),
+    expect.stringContaining('If anything was written to pv-1'),
     expect.stringContaining('Claim shop/data-db-1 is not back'),
   ]);
 });

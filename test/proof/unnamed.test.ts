@@ -109,7 +109,9 @@ describe('the last look at what no step has named', () => {
     const objects = [...(WELL.objects ?? []), marked(left, { creationTimestamp: AFTER })];
     const still = { objects, volumes: [disk('vol-0'), disk('vol-1')] };
     const found = await lookWith({ began, chosen: ['shop/data-db-0'] }, still);
-    expect(found.filter(({ exchanged }) => exchanged?.startsWith('What was written to pv-1'))).toHaveLength(count);
+    expect(found.filter(({ exchanged }) => exchanged?.startsWith('If anything was written to pv-1'))).toHaveLength(
+      count,
+    );
   });
 
   it('says what to do where a pod waits for a claim that was given up', async () => {

@@ -31,6 +31,7 @@ import {
   askWhichSnapshot,
   type Choice,
   choiceFor,
+  newerThanSource,
   newestOfEach,
   perhapsMoved,
   snapshotTable,
@@ -332,8 +333,11 @@ function doubtOf(
   const several = [
     ...rivalsOf(disk, claim, snapshots, situation, { isUnclear, mayBeEmpty, isByHand: isBoundByHand(live, situation) }),
     ...newestOfEach(strangers),
+    ...(live && isRestoredByStep(live) ? [] : newerThanSource(disk.cloud, claim, snapshots, situation)),
   ];
-  return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
+  return several.length === 0
+    ? undefined
+    : { claim, several: [...new Set(several)], disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
 }
 
 /** The newest snapshot of each other volume that may have later data than this one. */

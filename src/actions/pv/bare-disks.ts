@@ -12,6 +12,7 @@ import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { isOwnCopy } from '../ebs/own-copies.ts';
 import { strippedOf } from '../kube/strip.ts';
+import { unusedClaimLine } from '../next.ts';
 
 /** One that a claim could have, if it had a PersistentVolume. */
 export interface Bare {
@@ -172,6 +173,8 @@ export function barestOf(
 /** Whether a dumped volume may have the last data of a claim, although the cluster has this other one for it. */
 function mayNotBeLast({ pv, cloud }: Candidate, dumps: readonly Bare[], impactAt: string | undefined): boolean {
   if (!pv) return false;
+  // somebody has written a PersistentVolume for the same disk
+  if (isDisk(pv) && dumps.every((one) => volumeIn(one) === pv.handle)) return false;
   // the claim was made anew since, or may have been, on a volume of which no cloud says that it is empty
   if (!cloud && (impactAt === undefined || isMadeAfter(pv.createdAt, impactAt))) return true;
   const isLater = ({ createdAt }: PvFacts): boolean => pv.phase !== 'Bound' && isMadeAfter(createdAt, pv.createdAt);
@@ -208,6 +211,7 @@ export function staleDump(
         : `the volume of claim ${name} is in doubt: ${late}`,
     next: [
       'if the claim had another volume, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"',
+      ...(isRecent ? [] : [unusedClaimLine(`claim ${name}`)]),
       `if ${pv.name} is right: --choose ${name}=${pv.name}`,
     ],
     lasting: true,

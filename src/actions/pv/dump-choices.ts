@@ -1,4 +1,4 @@
-import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -19,8 +19,8 @@ export function askWhich(
   const of = `${claim.namespace}/${claim.name}`;
   const [dumps, isSaved] = [dumped.map(pvFactsOf), savedAmong(situation)];
   const lines = names.map((name) => {
-    const dump = dumps.find((pv) => isNamed({ pv }, name));
-    const { pv, cloud } = candidates.find((one) => isNamed(one, name)) ?? {};
+    const dump = dumps.find((pv) => pv.name === name || pv.handle === name);
+    const { pv, cloud } = candidates.find((one) => one.pv?.name === name || one.cloud?.id === name) ?? {};
     const madeAt = cloud?.createTime ?? (pv ?? dump)?.createdAt ?? '';
     const made = madeAt === '' ? '' : ` (made ${madeAt.slice(0, 16)}Z)`;
     const state = dump && isSaved(dump) ? ', which somebody deleted and drctl saved,' : stateOf(pv, dump);

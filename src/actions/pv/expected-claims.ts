@@ -1,5 +1,5 @@
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
-import type { ExpectedClaim, Use } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, Uses } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
@@ -22,8 +22,7 @@ export interface ClaimSources {
   readonly awaited?: readonly string[];
   /** Claims of members that a StatefulSet has beyond those of its manifest. */
   readonly further?: readonly ExpectedClaim[];
-  /** By the name of a claim. */
-  readonly uses?: ReadonlyMap<string, readonly Use[]>;
+  readonly uses?: Uses;
   readonly impactAt?: string;
 }
 
@@ -53,7 +52,7 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
     ...(handles.size > 0 && { handles }),
     ...(unpaired.length > 0 && { unpaired }),
     ...definedOf({
-      uses: sources.uses?.get(claim.name),
+      uses: sources.uses,
       chosen: sources.choose?.[claim.name],
       dumpedOn: dumped.get(`${namespace}/${claim.name}`),
     }),
@@ -147,6 +146,7 @@ function claimOf(template: unknown, base: { namespace: string; name: string }): 
     ...base,
     ...definedOf({
       storageClass: classNameOf(template),
+      madeAt: textAt(template, 'metadata', 'creationTimestamp'),
       wasOn: textAt(template, 'spec', 'volumeName'),
       request: textAt(template, 'spec', 'resources', 'requests', 'storage'),
       volumeMode: textAt(template, 'spec', 'volumeMode'),

@@ -1,4 +1,4 @@
-import { textAt } from '../../inventory/fields.ts';
+import { textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -12,6 +12,7 @@ import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { snapshotsOf } from '../next.ts';
+import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 /** A database whose operator takes over claims only while its resource is new. */
@@ -39,6 +40,7 @@ interface Known {
   readonly chosen: Readonly<Record<string, string>>;
   /** Names of the claims that have snapshots from before the incident start, by the time of their last one. */
   readonly copied?: ReadonlyMap<string, string>;
+  readonly impactAt?: string | undefined;
 }
 
 /** Named by the manifests, or by labels of the claims. */
@@ -72,15 +74,16 @@ function primaryOf(
   known: Known,
 ): Pick<Adopted, 'primary' | 'absent' | 'by'> {
   const isOwn = (claim: { readonly name: string }): boolean => claims.includes(claim.name);
-  const live = known.matches.filter(isOnOwnVolume).flatMap((match) => match.live ?? []);
-  const exported = known.databases.find((one) => operatorOf(one) === operator && one.metadata.name === name);
-  const current = exported && textAt(exported, 'status', 'currentPrimary');
+  // who makes a claim by hand may copy its role from any old dump
+  const live = known.matches
+    .filter((one) => isOnOwnVolume(one) && !isBoundByHand(one.live, known))
+    .flatMap((one) => one.live ?? []);
   const said = {
     // a member of another database may have a claim of this name
     'a person': known.all.some((one) => one.name === name && one.chosen !== undefined)
       ? []
       : (known.chosen[name] ?? []),
-    'the manifests': [...primariesIn(known.all.filter(isOwn), adoption), ...(current === undefined ? [] : [current])],
+    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members }, known),
     'its claims': primariesIn(live.filter(isOwn), adoption),
   };
   const [by, names] = Object.entries(said).find(([, found]) => found.length > 0) ?? ['nobody', []];
@@ -89,6 +92,32 @@ function primaryOf(
   const [primary, ...others] = new Set([names].flat());
   if (primary === undefined || others.length > 0 || !isOf(name, primary, operator)) return { by };
   return members.includes(primary) ? { by, primary } : { by, absent: primary };
+}
+
+/**
+ * The primaries that dumps name. A dump of a database that was made after the incident start does not count. None counts if one is seen to be out
+ * of date: it lacks a member, or a person had to choose the volume of its primary.
+ */
+function dumpedPrimaries(
+  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
+  { all, databases, impactAt }: Known,
+): string[] {
+  const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
+  const exported = databases
+    .filter((one) => operatorOf(one) === operator && one.metadata.name === name)
+    .filter(({ metadata }) => !isMadeAfter(metadata.creationTimestamp, impactAt));
+  const named = [
+    ...primariesIn(own, adoption),
+    ...exported.flatMap((one) => textAt(one, 'status', 'currentPrimary') ?? []),
+  ];
+  const dumped = [
+    ...own.flatMap((one) => (one.madeAt === undefined ? [] : one.name)),
+    ...exported.flatMap((one) => textsAt(one, 'status', 'instanceNames')),
+  ];
+  const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
+  const isDoubted = own.some((one) => one.chosen !== undefined && named.includes(one.name));
+  // a primary without a volume has a question of its own
+  return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
 }
 
 const BY_SNAPSHOTS = 'its snapshots';
@@ -179,15 +208,17 @@ export function tooLate(
   };
 }
 
-/** Blocked until a person says which member was the primary; undefined where all is known. */
+/** Blocked until a person says which member was the primary; undefined where all is known. `running`: names of the databases that are there. */
 export function askPrimary(
   namespace: string,
   matches: readonly Match[],
   databases: readonly Adopted[],
+  running: readonly string[],
 ): Planned | undefined {
-  const unclear = openOf(matches, databases).find(
-    ({ members, primary, absent }) => absent !== undefined || (members.length > 1 && primary === undefined),
-  );
+  const open = openOf(matches, databases);
+  const unclear = databases
+    .filter((one) => open.includes(one) || !running.includes(one.name))
+    .find(({ members, primary, absent }) => absent !== undefined || (members.length > 1 && primary === undefined));
   if (!unclear) return undefined;
   const { name, claims, adoption } = unclear;
   const rows = matches
@@ -215,7 +246,7 @@ export function askPrimary(
 }
 
 /**
- * Blocked where a person names the primary after the claims were made with other roles. The operator goes by the claims. Once it runs, it
+ * Blocked where a person or a dump names the primary, and the claims have other roles. The operator goes by the claims. Once it runs, it
  * moves the role itself. `running`: names of the databases that are there.
  */
 export function otherPrimary(
@@ -224,15 +255,13 @@ export function otherPrimary(
   databases: readonly Adopted[],
   running: readonly string[],
 ): Planned | undefined {
-  for (const { name, by, primary, absent, claims, members, adoption } of databases) {
-    const chosen = primary ?? absent;
+  for (const { name, by, primary, claims, adoption } of databases) {
     const made = matches.filter(isOnOwnVolume).flatMap(({ live }) => (live && claims.includes(live.name) ? live : []));
-    const isRight = ({ name: claim }: { readonly name: string }): boolean => adoption.memberOf(claim) === chosen;
+    const isRight = ({ name: claim }: { readonly name: string }): boolean => adoption.memberOf(claim) === primary;
     const roleOf = (claim: (typeof made)[number]): string => (isRight(claim) ? 'primary' : 'replica');
     const wrong = made.filter((claim) => primariesIn([claim], adoption).length > 0 !== isRight(claim));
-    if (by !== 'a person' || chosen === undefined || running.includes(name) || wrong.length === 0) continue;
-    if (primary === undefined)
-      return { effect: 'blocked', ...questionOf(namespace, { name, by, absent: chosen, members }), lasting: true };
+    if (primary === undefined || running.includes(name) || wrong.length === 0) continue;
+    const [labelled = 'MEMBER'] = primariesIn(wrong, adoption);
     const commands = [...Map.groupBy(wrong, roleOf)].map(([role, some]) =>
       commandLine([
         'kubectl',
@@ -247,15 +276,36 @@ export function otherPrimary(
     );
     return {
       effect: 'blocked',
-      because: `a person says that ${primary} was the primary of database ${namespace}/${name}, and its claims were made with other roles. Its operator goes by the claims`,
+      because: `${saying(by)} that ${primary} was the primary of database ${namespace}/${name}, and its claims were made with other roles. Its operator goes by the claims`,
       next: [
-        `correct the claims, and resume: ${commands.join(' && ')}`,
-        `or take the choice back: --choose ${namespace}/${name}=`,
+        `if that is right, correct the claims, and resume: ${commands.join(' && ')}`,
+        `if another member was the primary: --choose ${namespace}/${name}=${labelled}`,
       ],
       lasting: true,
     };
   }
   return undefined;
+}
+
+/** Possible losses, as sentences: somebody has brought a database back by hand, and it runs with another primary than it had. */
+export function changedPrimaries(
+  matches: readonly Match[],
+  databases: readonly Adopted[],
+  when: Pick<Known, 'impactAt'>,
+): string[] {
+  return databases.flatMap(({ name, claims, adoption, by, absent, primary = absent }) => {
+    const made = matches.flatMap(({ live }) =>
+      live && claims.includes(live.name) && isBoundByHand(live, when) ? live : [],
+    );
+    const [now] = primariesIn(made, adoption);
+    return primary === undefined || now === undefined || now === primary
+      ? []
+      : `Database ${name} runs with ${now} as its primary, and ${saying(by)} that it was ${primary}. What only ${primary} had may be lost`;
+  });
+}
+
+function saying(by: string): string {
+  return by === 'a person' ? 'a person says' : `${by} say`;
 }
 
 /** The primary may be a member of which no volume was found. Then each of the others may lack the newest data. */
@@ -273,7 +323,7 @@ function questionOf(
       ],
     };
   return {
-    because: `${by === BY_SNAPSHOTS ? `${absent} has the newest snapshot` : `${by === 'a person' ? 'a person says' : `${by} say`} that ${absent} was the primary`} of database ${database}, and drctl has found no volume of that member. The others may lack the newest data`,
+    because: `${by === BY_SNAPSHOTS ? `${absent} has the newest snapshot` : `${saying(by)} that ${absent} was the primary`} of database ${database}, and drctl has found no volume of that member. The others may lack the newest data`,
     next: [
       by === BY_SNAPSHOTS
         ? snapshotsOf(namespace)
@@ -298,7 +348,7 @@ export function primaryText(namespace: string, databases: readonly Adopted[]): s
   const texts = databases.flatMap(({ name, primary, by }) =>
     primary === undefined || by !== 'the manifests'
       ? []
-      : `${primary} was the primary of database ${namespace}/${name} when the manifests were exported. If another member was the last one: --choose ${namespace}/${name}=MEMBER`,
+      : `Member ${primary} was the primary of database ${namespace}/${name} when the manifests were exported. If another member was the last one: --choose ${namespace}/${name}=MEMBER`,
   );
   return texts.length === 0 ? undefined : texts.join('. ');
 }

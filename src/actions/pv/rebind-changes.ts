@@ -248,7 +248,10 @@ export function claimRef(
 }
 
 /** The claim was made since the disaster, and not by drctl: so nobody has looked whether its volume is the right one. */
-export function isBoundByHand(live: ClaimFacts | undefined, { impactAt }: Situation): boolean {
+export function isBoundByHand(
+  live: ClaimFacts | undefined,
+  { impactAt }: { readonly impactAt?: string | undefined },
+): boolean {
   if (!live || !isMadeAfter(live.createdAt, impactAt)) return false;
   // a dump of a claim that drctl has made in an earlier recovery brings the mark along
   const isCopied = live.annotations[LAST_APPLIED]?.includes(REBOUND);

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { otherDisks } from '../next.ts';
 import { counted } from '../../model/counted.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
@@ -39,6 +38,7 @@ import { blockedByEmptyDatabase } from './empty-databases.ts';
 import {
   adoptedOf,
   askPrimary,
+  changedPrimaries,
   lastCopies,
   otherPrimary,
   primaryEvidence,
@@ -51,6 +51,7 @@ import { refusedDeletions } from './refused-deletions.ts';
 import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
+import { whyRebind } from './rebind-texts.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
 
 const input = z
@@ -226,6 +227,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     databases: seen.databases,
     matches: all,
     chosen: { ...given.choose, ...choicesIn(given.namespace, situation.choices) },
+    impactAt: situation.impactAt,
     copied: lastCopies(seen.copies, situation.impactAt),
   });
   const late = tooLate(given.namespace, all, adopted, leaves ? [] : seen.running);
@@ -235,7 +237,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const unclear =
     blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
-    askPrimary(given.namespace, all, adopted) ??
+    askPrimary(given.namespace, all, adopted, seen.running) ??
     otherPrimary(given.namespace, all, adopted, seen.running);
   if (unclear) return unclear;
   // a person has given up those that have no volume
@@ -244,7 +246,8 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const left = seen.all.flatMap(({ name }) => (without.has(name) ? [] : name));
   const items = itemsOf(matches, { ...seen, order: left, workloads }, situation, given.members);
   const unnamed = isWhole(given) ? unnamedText(given.namespace, seen, situation) : undefined;
-  const gone = givenUpText(all);
+  const lost = [givenUpText(all).lost ?? [], changedPrimaries(all.filter(isOnOwnVolume), adopted, situation)].flat();
+  const gone = lost.length > 0 && { lost: lost.join('. ') };
   if (matches.length === 0)
     return { effect: 'satisfied', because: `a person has given up ${counted(all.length, 'claim')}`, ...gone };
   if (items.length === 0)
@@ -258,8 +261,6 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       ...gone,
     };
   const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));
-  const newer = renewed.length;
-  const off = matches.filter((match) => !isOnOwnVolume(match)).length;
   const minds = [
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
@@ -270,14 +271,9 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   return {
     effect: 'changes',
     items,
-    because:
-      off > 0 ? offText(off, newer, matches.length) : `${items.length} of ${matches.length} claims need something more`,
+    ...whyRebind(given.namespace, matches, items.length),
     ...gone,
     ...(minds.length > 0 && { mind: minds.join('. ') }),
-    ...(off > 0 && {
-      wrong: newer > 0 ? newText(off, newer) : goneText(off),
-      ifNo: otherDisks(given.namespace),
-    }),
     evidence: [
       ...oldAndNew(
         matches.filter((match) => !isOnOwnVolume(match)),
@@ -288,11 +284,6 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       evidenceOf('Claims and their volumes', matches.flatMap(rowsOf)),
     ],
   };
-}
-
-function offText(off: number, newer: number, all: number): string {
-  if (newer === off) return `${off} of ${all} claims are on new volumes, and not on their old ones`;
-  return `${off} of ${all} claims are not on their volume${newer > 0 ? `; ${newer} are on new volumes` : ''}`;
 }
 
 function wrongChoice(namespace: string, unheard: readonly string[], { all }: Seen): Planned {
@@ -346,18 +337,6 @@ function hasDisks({ volumes, strayed = [], claims, cloud }: Survey): boolean {
 /** Of all claims of the step, also of those that are not looked at this time. */
 function isGivenUp(name: string, { namespace }: Input, { overrides = [] }: Situation): boolean {
   return overrides.some(({ guard }) => guard === `no-volume:${namespace}/${name}`);
-}
-
-function newText(off: number, newer: number): string {
-  const others = off - newer;
-  const more = others === 0 ? '' : `, and ${others} more ${others === 1 ? 'is' : 'are'} on no volume`;
-  return `${counted(newer, 'claim')} ${newer === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}${more}. The OLD volumes are still there`;
-}
-
-function goneText(count: number): string {
-  return count === 1
-    ? '1 claim is gone, or on no volume. Its OLD volume is still there'
-    : `${count} claims are gone, or on no volume. Their OLD volumes are still there`;
 }
 
 function itemsOf(

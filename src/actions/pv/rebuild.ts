@@ -53,7 +53,7 @@ import {
   wantedClaims,
   wantedInput,
 } from './wanted-claims.ts';
-import { overLines } from './unblock.ts';
+import { takenTwice, usedAlready } from './shared-disks.ts';
 
 interface Seen {
   readonly survey: Survey;
@@ -189,7 +189,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const found = options.flatMap(({ match, only }) =>
     only ? [{ match, bare: only, made: manifestOf(match, only, seen, taken) }] : [],
   );
-  const used = takenTwice(found) ?? usedAlready(found, seen);
+  const used = takenTwice(found) ?? usedAlready(found, seen.over);
   if (used) return used;
   const foreign = foreignDisks(found, seen);
   if (foreign.length > 0) return blockedBy(foreign, given, situation);
@@ -283,41 +283,6 @@ function lostText(found: readonly Found[], { cloud }: Survey): string {
   )
     return `${lost}. ${isOne ? 'A tag of a disk names this claim' : 'Tags of disks name these claims'}, but not the cluster`;
   return `${lost}. ${isOne ? 'Its disk is' : 'Their disks are'} still there`;
-}
-
-/** A wrong choice can give one disk to two claims. */
-function takenTwice(found: readonly Found[]): Planned | undefined {
-  const byDisk = Map.groupBy(found, ({ bare }) => volumeIn(bare));
-  const [id, same = []] = [...byDisk].find(([, all]) => all.length > 1) ?? [];
-  if (id === undefined) return undefined;
-  const claims = same.map(({ match }) => match.claim);
-  return {
-    effect: 'blocked',
-    because: `${id} would be the disk of ${claims.map(({ name }) => name).join(' and ')}: one disk takes one claim`,
-    next: claims.map(({ namespace, name, chosen }) =>
-      chosen === undefined
-        ? `name another disk for ${name}: --choose ${namespace}/${name}=VOLUME`
-        : `take the choice for ${name} back: --choose ${namespace}/${name}=`,
-    ),
-    lasting: true,
-  };
-}
-
-/** One disk takes one PersistentVolume: somebody has laid another over it, to look at what is on it, for example. */
-function usedAlready(found: readonly Found[], { over }: Seen): Planned | undefined {
-  for (const { match, bare } of found) {
-    const { handle } = bare.dump ? pvFactsOf(bare.dump) : {};
-    const pv = handle === undefined ? undefined : over.find((one) => one.handle === handle);
-    if (!pv) continue;
-    const of = pv.claim ? `, of claim ${pv.claim.namespace}/${pv.claim.name}` : '';
-    return {
-      effect: 'blocked',
-      because: `${handle ?? ''} of claim ${match.claim.namespace}/${match.claim.name} has a PersistentVolume already: ${pv.name}${of}. Two writers on one disk destroy it`,
-      next: overLines(pv, match),
-      lasting: true,
-    };
-  }
-  return undefined;
 }
 
 /** Disks that only their tags tie to these claims, where the tags name a cluster and nothing tells that it was this one. */

@@ -9,7 +9,7 @@ import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
 import { retainAllLine, retainLine } from '../../model/retain-line.ts';
-import { showLine, snapshotsLine, snapshotsOf } from '../next.ts';
+import { showLine, snapshotsLine, snapshotsOf, unusedClaimLine } from '../next.ts';
 import { renamedLines } from './earlier-names.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
@@ -22,6 +22,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     const where = `kubectl -n ${claim.namespace}`;
     if (live && isWaiting(live))
       return [...stopLines(match), `then delete the claim, on which nothing is: ${where} delete pvc ${claim.name}`];
+    if (!live && claim.madeAt !== undefined) return [...chooseLines(match), unusedClaimLine(`claim ${claim.name}`)];
     if (live?.volumeName === undefined || live.volumeName === own?.pv.name) return chooseLines(match);
     // a claim that was not made too early is not taken off its volume, whatever was chosen: a person does that
     if (claim.chosen !== undefined)

@@ -111,7 +111,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
         request.assertAllowed(change);
         assertConfined(change, target);
       },
-      foresight: request.foresight,
+      foresight: planContextOf(request).foresight,
       stopNow: drain.nowSignal,
       draining: drain.signal,
       identity,
@@ -169,7 +169,7 @@ export function planContextOf(
     catalogue: request.catalogue,
     expressions: request.expressions,
     world: request.world,
-    foresight: request.foresight,
+    foresight: (changes, world) => request.foresight(changes, world, cluster),
     target: request.target.name,
     contexts: contextsOf(request.target),
     ...(request.runbook && { runbook: request.runbook.name }),

@@ -189,18 +189,13 @@ function cannotBegin({ blocked }: Lacking): DrctlError {
 
 function notPermitted(plan: Plan): DrctlError {
   const list = plan.missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`);
-  return new DrctlError(
-    'NotPermitted',
-    'target',
-    `the plan needs permissions that you do not have: ${list.join('; ')}`,
-    {
-      exit: 'refused',
-      nextSteps: [
-        'ask for exactly these',
-        `drctl target rbac --runbook ${plan.runbook.name} --target ${plan.target.name} --missing prints them as roles`,
-      ],
-    },
-  );
+  return new DrctlError('NotPermitted', 'target', `drctl cannot do what the plan needs: ${list.join('; ')}`, {
+    exit: 'refused',
+    nextSteps: [
+      'install what the cluster lacks, and ask for the rights that you lack',
+      `drctl target rbac --runbook ${plan.runbook.name} --target ${plan.target.name} --missing prints these rights as roles`,
+    ],
+  });
 }
 
 async function stored({ volumesBefore, store }: OpenRequest): Promise<Digest | undefined> {

@@ -83,7 +83,11 @@ describe('PersistentVolumes in the manifests, without a cloud', () => {
     [
       '2025-03-01T00:00:00Z',
       {},
-      [expect.stringContaining('add its PersistentVolume'), 'if old is right: --choose shop/a=old'],
+      [
+        expect.stringContaining('add its PersistentVolume'),
+        expect.stringContaining('no longer in use'),
+        'if old is right: --choose shop/a=old',
+      ],
     ],
     ['2025-03-01T00:00:00Z', { 'shop/a': 'old' }, ['old']],
     ['2026-11-20T10:01:00Z', {}, ['old']],

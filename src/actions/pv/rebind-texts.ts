@@ -1,0 +1,37 @@
+import type { Match } from '../../inventory/match.ts';
+import { counted } from '../../model/counted.ts';
+import { otherDisks } from '../next.ts';
+import { isOnOwnVolume } from './rebind-item.ts';
+
+/** Why pv/rebind has something to do, for its plan and its question. `items` is the number of claims that need a Change. */
+export function whyRebind(
+  namespace: string,
+  matches: readonly Match[],
+  items: number,
+): { because: string; wrong?: string; ifNo?: string } {
+  const newer = matches.filter((match) => match.newer).length;
+  const off = matches.filter((match) => !isOnOwnVolume(match)).length;
+  if (off === 0) return { because: `${items} of ${matches.length} claims need something more` };
+  return {
+    because: offText(off, newer, matches.length),
+    wrong: newer > 0 ? newText(off, newer) : goneText(off),
+    ifNo: otherDisks(namespace),
+  };
+}
+
+function offText(off: number, newer: number, all: number): string {
+  if (newer === off) return `${off} of ${all} claims are on new volumes, and not on their old ones`;
+  return `${off} of ${all} claims are not on their volume${newer > 0 ? `; ${newer} are on new volumes` : ''}`;
+}
+
+function newText(off: number, newer: number): string {
+  const others = off - newer;
+  const more = others === 0 ? '' : `, and ${others} more ${others === 1 ? 'is' : 'are'} on no volume`;
+  return `${counted(newer, 'claim')} ${newer === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}${more}. The OLD volumes are still there`;
+}
+
+function goneText(count: number): string {
+  return count === 1
+    ? '1 claim is gone, or on no volume. Its OLD volume is still there'
+    : `${count} claims are gone, or on no volume. Their OLD volumes are still there`;
+}

@@ -1,0 +1,85 @@
+import { expect, it } from 'vitest';
+import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import {
+  ec2Snapshot,
+  ec2Volume,
+  ec2VolumeFor,
+  namespaceObject,
+  nodeObject,
+  pvObject,
+  type PvOptions,
+} from '../../inventory/objects.ts';
+import { AFTER, BEFORE, claim, look, readyPod, SINCE, workload, wrongIn } from '../../proof/shop.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const INPUT = { namespace: 'shop', claims: ['data-db-0'] };
+const CEPH = { driver: 'rbd.csi.ceph.com', handle: 'image-0' };
+const { tags } = ec2VolumeFor('vol-0', 'data-db-0');
+const told = { impactAt: SINCE };
+
+function volume(creationTimestamp: string, options: PvOptions = {}): KubeObject {
+  const pv = pvObject({ claim: 'shop/data-db-0', uid: claim.metadata.uid, phase: 'Bound', ...options });
+  return { ...pv, metadata: { ...pv.metadata, creationTimestamp } };
+}
+
+const around = [namespaceObject(), nodeObject(), claim, workload('StatefulSet', 1), readyPod('db-0')];
+const withDump = (options: PvOptions) => ({
+  objects: [...around, volume(AFTER, CEPH)],
+  files: [{ path: '/m/pv.json', text: JSON.stringify(volume(BEFORE, { ...CEPH, ...options })) }],
+  noCloud: true,
+});
+
+it.each([
+  ['pv-0', 'shop/other'],
+  ['pv-0', 'blog/data-db-0'],
+  ['earlier', 'blog/files'],
+])('a dump has the disk of a Bound claim as %s of %s', async (name, other) => {
+  const world = withDump({ name, claim: other });
+  expect(blockedBecause(await planIn(pvRebind, { ...INPUT, manifests: '/m' }, world, told))).toContain(
+    `claim ${other} had it`,
+  );
+  expect(JSON.stringify(wrongIn(await look(world, ['/m'])))).toContain(`claim ${other} had it`);
+});
+
+it('one disk is not two volumes because its dump has another name', async () => {
+  for (const step of [pvRebuild, pvRebind])
+    expect((await planIn(step, { ...INPUT, manifests: '/m' }, withDump({ name: 'earlier' }), told)).effect).toBe(
+      'satisfied',
+    );
+});
+
+it.each([
+  ['snap-1', 'blocked'],
+  ['snap-2', 'satisfied'],
+])('a colleague has restored %s of two', async (snapshotId, effect) => {
+  const world = {
+    objects: [...around, volume(AFTER)],
+    volumes: [ec2Volume('vol-0', { snapshotId, createTime: AFTER })],
+    snapshots: [1, 2].map((day) =>
+      ec2Snapshot(`snap-${day}`, 'vol-gone', { tags, startTime: `2026-11-1${day}T03:00:00Z` }),
+    ),
+  };
+  expect((await planIn(ebsRestore, INPUT, world, told)).effect).toBe(effect);
+});
+
+it.each([
+  ['old', true],
+  ['staging', false],
+])('the last look sees a newer disk with the tags of the claim, of cluster %s', async (name, doubts) => {
+  const volumes = [
+    ec2Volume('vol-0', { createTime: BEFORE, tags: { ...tags, KubernetesCluster: 'old' } }),
+    ec2Volume('vol-1', { createTime: '2026-11-10T00:00:00Z', tags: { ...tags, KubernetesCluster: name } }),
+  ];
+  const cluster = { uid: 'uid', servers: [], hasArgocd: false, lost: ['old'] };
+  const found = await look({ objects: [...around, volume(AFTER)], volumes }, [], { cluster });
+  expect(JSON.stringify(found).includes('vol-1')).toBe(doubts);
+});
+
+it('a raw disk is not taken for a filesystem, also where a person has chosen it', async () => {
+  const world = withDump({ name: 'earlier', volumeMode: 'Block' });
+  const planned = await planIn(pvRebind, { ...INPUT, manifests: '/m', choose: { 'data-db-0': 'pv-0' } }, world, told);
+  expect(blockedBecause(planned)).toContain('would FORMAT it');
+});
