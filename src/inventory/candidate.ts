@@ -43,8 +43,8 @@ export interface ExpectedClaim {
   /** RFC 3339: when it was made, where its manifest is a dump. */
   readonly madeAt?: string;
   readonly uses?: Uses;
-  /** The disks of all PersistentVolumes of the manifests, by their names. */
-  readonly handles?: ReadonlyMap<string, string | undefined>;
+  /** All PersistentVolumes of the manifests, by their names. */
+  readonly dumps?: ReadonlyMap<string, PvFacts>;
   /** PersistentVolumes of the manifests that name no claim, and that no claim names. */
   readonly unpaired?: readonly string[];
   /** Where two volumes answer to the claim: the one that a person chose, as EC2 id, handle or PV name. */

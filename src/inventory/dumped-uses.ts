@@ -92,7 +92,7 @@ export function laterUses(
 export function laterUseText(claim: string, volume: string, later: Use): string {
   const doubt =
     later.claim === claim
-      ? `${volume} may have old data`
+      ? `${volume} may be the wrong volume`
       : `${volume} of claim ${claim} may have the data of another claim`;
   const what = later.claim === claim ? later.volume : 'it';
   if (later.at === Infinity) return `${doubt}: a manifest gives ${what} to claim ${later.claim}`;

@@ -19,7 +19,8 @@ export function otherDiskProblems(
   impactAt: string | undefined,
 ): Problem[] {
   const { pv, cloud } = own;
-  const [said, is] = [claim.handles?.get(pv.name), pv.handle].map((one) => ec2VolumeIdOf(one) ?? one);
+  const dump = claim.dumps?.get(pv.name);
+  const [said, is] = dump?.handle === pv.handle ? [dump?.address, pv.address] : [dump?.handle, pv.handle];
   if (said === undefined || is === undefined || said === is || claim.chosen !== undefined || isRestored(own, impactAt))
     return [];
   const name = `${claim.namespace}/${claim.name}`;
@@ -54,7 +55,7 @@ export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt:
     ({ volume, handle }) =>
       handle === undefined
         ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
-        : `if ${volume} is right: --choose ${name}=${volume}`,
+        : `if ${volume} is right: --choose ${name}=${ec2VolumeIdOf(handle) ?? volume}`,
   );
   const text = laterUseText(name, own.pv.name, later[0]);
   return [

@@ -19,6 +19,8 @@ export interface PvFacts {
   readonly driver?: string;
   /** Normalised, so that two objects over one volume compare equal. */
   readonly handle?: string;
+  /** `server=nas share=/a`: where its CSI driver looks for the data, if its attributes say that. */
+  readonly address?: string;
   readonly zone?: string;
   /** Where it does not say its zone as today's schedulers read it: its node affinity as it stands, null where it has none. */
   readonly unsaidZone?: { readonly affinity: JsonObject | null };
@@ -84,6 +86,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
   const nodeTerms = listAt(pv, 'spec', 'nodeAffinity', 'required', 'nodeSelectorTerms');
   const optional = {
     ...source,
+    address: addressOf(pv),
     movedFrom: pv.metadata.annotations?.[MOVED_FROM],
     restoredFrom: pv.metadata.labels?.['velero.io/backup-name'],
     unsaidZone: isEbs(source.driver ?? '') ? unsaidZoneIn(pv) : undefined,
@@ -113,6 +116,21 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
     finalizers: pv.metadata.finalizers ?? [],
     ...definedOf(optional),
   };
+}
+
+/** Drivers of NFS, SMB, iSCSI and Ceph find a volume by such attributes. Its handle may be any name. */
+const ADDRESS =
+  /^(?:server|share|shareName|source|subDir|(?:root)?path|(?:target)?portal|iqn|lun|clusterID|pool|imageName)$/i;
+
+function addressOf(pv: KubeObject): string | undefined {
+  const attributes = fieldOf(pv, 'spec', 'csi', 'volumeAttributes');
+  const keys = Object.keys(attributes ?? {}).filter((key) => ADDRESS.test(key));
+  return (
+    keys
+      .toSorted()
+      .map((key) => `${key}=${textAt(attributes, key) ?? ''}`)
+      .join(' ') || undefined
+  );
 }
 
 /** Drops the members that are undefined, so that facts survive JSON unchanged. */

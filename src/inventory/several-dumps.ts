@@ -81,8 +81,8 @@ function assertAgreed(same: readonly Filed[], impactAt: string | undefined): voi
 function whereDataIs(object: KubeObject, impactAt: string | undefined): Record<string, string | undefined> {
   const { kind, metadata } = object;
   if (kind === 'PersistentVolume') {
-    const { handle, node, claim, fsType } = pvFactsOf(object);
-    return { disk: handle, node, filesystem: fsType, claim: claim && `${claim.namespace}/${claim.name}` };
+    const { handle, address, node, claim, fsType } = pvFactsOf(object);
+    return { disk: handle, address, node, filesystem: fsType, claim: claim && `${claim.namespace}/${claim.name}` };
   }
   if (kind !== 'PersistentVolumeClaim') return { primary: textAt(object, 'status', 'currentPrimary') };
   const roles = Object.entries(metadata.labels ?? {}).filter(([key]) => /role$/i.test(key));

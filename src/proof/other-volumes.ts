@@ -3,6 +3,7 @@ import { laterUses, laterUseText } from '../inventory/dumped-uses.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { isMadeAfter } from '../inventory/lately.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { Finding } from '../model/proof.ts';
 import { diskOf, type Indexed, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
@@ -41,7 +42,7 @@ export function besideLater(claim: ClaimFacts, pv: PvFacts, at: Indexed): Findin
   if (later)
     return doubt(
       laterUseText(name, pv.name, later),
-      later.claim === name && later.handle !== undefined ? later.volume : undefined,
+      later.claim === name && later.handle !== undefined ? (ec2VolumeIdOf(later.handle) ?? later.volume) : undefined,
     );
   const bare = at.bare.get(claim.name)?.[0]?.disk;
   return bare && cloud && isMadeAfter(bare.createTime, cloud.createTime)

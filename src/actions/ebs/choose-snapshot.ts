@@ -1,15 +1,13 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { DISK_MADE_TAG, isOfOldVolume } from '../../inventory/copies.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
-import { isMadeAfter, RECENT } from '../../inventory/lately.ts';
-import { isRestored } from '../../inventory/new-volumes.ts';
+import { RECENT } from '../../inventory/lately.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { isOwnCopy } from './own-copies.ts';
 
 export interface Choice {
   readonly claim: ExpectedClaim;
@@ -105,22 +103,6 @@ export async function perhapsMoved(
   return theirs.filter(({ snapshot }) => ids.has(snapshot.volumeId));
 }
 
-/** Somebody else has made the disk from a snapshot since the disaster: the snapshots of its claim that have newer data. */
-export function newerThanSource(
-  disk: CloudVolume,
-  claim: ExpectedClaim,
-  all: readonly OwnedSnapshot[],
-  situation: Situation,
-): CloudSnapshot[] {
-  const own = all.map(({ snapshot }) => snapshot).filter((one) => claimIn(one)?.name === claim.name);
-  const source = own.find(({ id }) => id === disk.snapshotId);
-  if (!source || !isRestored(disk, situation) || isOwnCopy(disk, situation)) return [];
-  const usable = own.filter(
-    (one) => one.state === 'completed' && !one.isCopied && !isMadeAfter(one.startTime, situation.impactAt),
-  );
-  return newestOfEach(usable.filter(({ startTime }) => Date.parse(startTime) > Date.parse(source.startTime)));
-}
-
 export function newestOfEach(usable: readonly CloudSnapshot[]): CloudSnapshot[] {
   const newestFirst = usable.toSorted((a, b) => b.startTime.localeCompare(a.startTime));
   // EC2 gives all copies of snapshots one volume: only the tags may still say which it was
@@ -193,8 +175,6 @@ function leftText(
     return `volume ${id} of ${of} MAY BE EMPTY: it is from ${snapshotId}, which was taken after the incident start. ${rival?.id ?? ''} was taken of an earlier volume`;
   if (mayBeEmpty)
     return `volume ${id} of ${of} was made EMPTY after the incident start, and Velero may have put no data on it. ${rival?.id ?? ''} was taken of an earlier volume`;
-  if (snapshotId !== undefined && rival)
-    return `volume ${id} of ${of} was made from ${snapshotId}, and ${rival.id} of ${rival.startTime.slice(0, 16)}Z may have newer data`;
   return `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;
 }
 

@@ -55,7 +55,7 @@ export function mixedAges(
     ...databases.flatMap(archiveText),
     ...(all.length > 0 ? [] : memberText(restored, kept, objects)),
   ];
-  const open = all.filter(({ claim }) => claim.chosen === undefined);
+  const open = all.filter(({ claim, snapshot }) => claim.chosen !== snapshot.id);
   const [first] = open;
   if (!first) return { warnings };
   const flags = new Set(open.map(({ claim, snapshot }) => `--choose ${claim.namespace}/${claim.name}=${snapshot.id}`));

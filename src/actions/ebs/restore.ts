@@ -31,7 +31,6 @@ import {
   askWhichSnapshot,
   type Choice,
   choiceFor,
-  newerThanSource,
   newestOfEach,
   perhapsMoved,
   snapshotTable,
@@ -49,6 +48,7 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
+import { askAboutSource, restoredByOther, sourcesOfOthers } from './restored-by-others.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { lateText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { mixedAges } from './mixed-ages.ts';
@@ -61,6 +61,8 @@ interface Seen {
   readonly snapshots: readonly OwnedSnapshot[];
   /** Those that name another cluster, and may be of this one all the same. */
   readonly moved: readonly OwnedSnapshot[];
+  /** By id: the snapshots from which others have made disks since the disaster. */
+  readonly sources: ReadonlyMap<string, CloudSnapshot>;
   readonly holders: readonly Holders[];
   /** Ids of disks that were made from a snapshot of what may be an empty disk. */
   readonly copies: ReadonlySet<string>;
@@ -126,8 +128,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     all.length + moved.length > 0
       ? await Promise.all([workloadsIn(given.namespace, kube), classesIn(objects, kube)])
       : [[], []];
-  const told = [...here, ...running];
-  return { survey: seen, expected, snapshots: all, moved, holders, copies, orphans, objects: told, classes, unsure };
+  const sources = await sourcesOfOthers(seen.cloud?.volumes ?? [], world.cloud, situation);
+  const found = { snapshots: all, moved, sources, holders, copies, orphans };
+  return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
 /** Nobody has chosen a disk for these claims, and none is known to have been in use until the disaster, or restored since. */
@@ -187,12 +190,13 @@ interface Found {
 }
 
 function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
-  const { found, unclear, choices, lost } = lookThrough(seen, situation);
+  const { found, unclear, choices, lost, ofOthers } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
     blockedByOrphans(choices, seen.orphans, situation) ??
-    askAboutLate(choices, isGone, situation);
+    askAboutLate(choices, isGone, situation) ??
+    (unclear.length === 0 ? ofOthers : undefined);
   if (doubted) return doubted;
   const count = found.length + unclear.length;
   if (count === 0)
@@ -262,10 +266,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
 }
 
 /** Claims that have no volume from before the disaster, and what becomes of their data. */
-function lookThrough(
-  seen: Seen,
-  situation: Situation,
-): { found: Found[]; unclear: Choice[]; choices: Choice[]; lost: { readonly lost?: string } } {
+function lookThrough(seen: Seen, situation: Situation) {
   const { impactAt } = situation;
   const when = { newClaims: 'replace' as const, ...(impactAt !== undefined && { impactAt }) };
   const matches = matchVolumes(seen.survey, seen.expected, when);
@@ -303,13 +304,17 @@ function lookThrough(
     const claim = claims.get(claimIn(snapshot)?.name ?? '');
     return claim ? { claim, snapshot } : [];
   });
+  const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen.sources, situation) ?? []);
+  const theirs = others.flatMap(({ claim, snapshot }) => (snapshot ? { claim, snapshot } : []));
+  const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), seen, situation);
+  const ofOthers = askAboutSource(others, situation) ?? agesOf(theirs).blocked;
   const texts = [
     ...sinceText(used),
-    ...mixedAges(restored, oldDisksIn(seen.survey, situation), seen, situation).warnings,
+    ...agesOf([...restored, ...theirs]).warnings,
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, about(match), situation)),
   ];
-  return { found, unclear, choices, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
+  return { found, unclear, choices, ofOthers, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
 }
 
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */
@@ -333,11 +338,8 @@ function doubtOf(
   const several = [
     ...rivalsOf(disk, claim, snapshots, situation, { isUnclear, mayBeEmpty, isByHand: isBoundByHand(live, situation) }),
     ...newestOfEach(strangers),
-    ...(live && isRestoredByStep(live) ? [] : newerThanSource(disk.cloud, claim, snapshots, situation)),
   ];
-  return several.length === 0
-    ? undefined
-    : { claim, several: [...new Set(several)], disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
+  return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
 }
 
 /** The newest snapshot of each other volume that may have later data than this one. */

@@ -46,10 +46,10 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
     kind === 'PersistentVolume' && fieldOf(spec, 'claimRef') === undefined && !paired.has(name) ? name : [],
   );
   const volumes = manifests.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
-  const handles = new Map(volumes.map(({ name, handle }) => [name, handle]));
+  const dumps = new Map(volumes.map((pv) => [pv.name, pv]));
   return [...claims.values()].map((claim) => ({
     ...claim,
-    ...(handles.size > 0 && { handles }),
+    ...(dumps.size > 0 && { dumps }),
     ...(unpaired.length > 0 && { unpaired }),
     ...definedOf({
       uses: sources.uses,

@@ -26,6 +26,8 @@ export interface Adopted {
   readonly primary?: string;
   /** One that is called the primary, and is none of the members: no volume of it was found. */
   readonly absent?: string;
+  /** Members whose volumes were filled from a snapshot or a backup after the incident start. */
+  readonly copies?: readonly string[];
   /** Who says so. */
   readonly by: string;
 }
@@ -60,7 +62,18 @@ export function adoptedOf(known: Known): Adopted[] {
       const members = claims
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
         .toSorted();
-      const found = { name, operator, adoption, claims: claims.map((claim) => claim.name), members, by: 'nobody' };
+      const copies = matches.flatMap((one) =>
+        members.includes(one.claim.name) && isCopy(one, known.impactAt) ? one.claim.name : [],
+      );
+      const found = {
+        name,
+        operator,
+        adoption,
+        copies,
+        claims: claims.map((claim) => claim.name),
+        members,
+        by: 'nobody',
+      };
       const said = primaryOf(found, known);
       const isClear = members.length === 0 || (members.length === 1 && said.absent === undefined);
       return claims.length === 0 ? [] : [isClear ? found : { ...found, ...said }];
@@ -70,7 +83,7 @@ export function adoptedOf(known: Known): Adopted[] {
 
 /** What a person says counts first, then what the manifests say of the time before, then claims that are on their old volumes. Nothing is guessed. */
 function primaryOf(
-  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
+  { name, operator, adoption, claims, members, copies = [] }: Omit<Adopted, 'by'>,
   known: Known,
 ): Pick<Adopted, 'primary' | 'absent' | 'by'> {
   const isOwn = (claim: { readonly name: string }): boolean => claims.includes(claim.name);
@@ -83,7 +96,7 @@ function primaryOf(
     'a person': known.all.some((one) => one.name === name && one.chosen !== undefined)
       ? []
       : (known.chosen[name] ?? []),
-    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members }, known),
+    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members, copies }, known),
     'its claims': primariesIn(live.filter(isOwn), adoption),
   };
   const [by, names] = Object.entries(said).find(([, found]) => found.length > 0) ?? ['nobody', []];
@@ -96,11 +109,11 @@ function primaryOf(
 
 /**
  * The primaries that dumps name. A dump of a database that was made after the incident start does not count. None counts if one is seen to be out
- * of date: it lacks a member, or a person had to choose the volume of its primary.
+ * of date: it lacks a member, a person had to choose the volume of its primary, or only others still have their old disks.
  */
 function dumpedPrimaries(
-  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
-  { all, databases, impactAt }: Known,
+  { name, operator, adoption, claims, members, copies = [] }: Omit<Adopted, 'by'>,
+  { all, databases, matches, impactAt }: Known,
 ): string[] {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
   const exported = databases
@@ -115,9 +128,18 @@ function dumpedPrimaries(
     ...exported.flatMap((one) => textsAt(one, 'status', 'instanceNames')),
   ];
   const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
-  const isDoubted = own.some((one) => one.chosen !== undefined && named.includes(one.name));
+  const isBehind =
+    named.some((one) => copies.includes(one)) &&
+    matches.some((one) => one.own && members.includes(one.claim.name) && !isCopy(one, impactAt));
+  const isDoubted = isBehind || own.some((one) => one.chosen !== undefined && named.includes(one.name));
   // a primary without a volume has a question of its own
   return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
+}
+
+/** Its volume was filled from a snapshot or a backup after the incident start. */
+function isCopy({ own, live }: Match, impactAt: string | undefined): boolean {
+  const source = own?.cloud?.snapshotId ?? live?.dataSource ?? live?.restoredBy;
+  return source !== undefined && isMadeAfter(own?.cloud?.createTime ?? own?.pv.createdAt, impactAt);
 }
 
 const BY_SNAPSHOTS = 'its snapshots';
@@ -311,9 +333,18 @@ function saying(by: string): string {
 /** The primary may be a member of which no volume was found. Then each of the others may lack the newest data. */
 function questionOf(
   namespace: string,
-  { name, members, absent, by }: Pick<Adopted, 'name' | 'members' | 'absent' | 'by'>,
+  { name, members, absent, by, copies = [] }: Adopted,
 ): { because: string; next: string[] } {
   const database = `${namespace}/${name}`;
+  const kept = members.filter((one) => !copies.includes(one));
+  if (absent === undefined && copies.length > 0 && kept.length > 0)
+    return {
+      because: `which member of database ${database} is to be its primary? The data of ${copies.join(' and ')} is from a snapshot or a backup. The others lose what the primary does not have`,
+      next: [
+        ...kept.map((member) => `${member} still has its disk: --choose ${database}=${member}`),
+        ...copies.map((member) => `to go back to the restored data of ${member}: --choose ${database}=${member}`),
+      ],
+    };
   if (absent === undefined)
     return {
       because: `which member of database ${database} was its primary? Its operator would take the last one, which may lack the newest data`,

@@ -213,7 +213,7 @@ function lostClusterLines({ candidates }: Match): string[] {
 /** Somebody has taken their `claimRef` off, to make them available again. Those that a person wrote often never had one. */
 function freeLines({ claim, free }: Match): string[] {
   // a provisioner has found the disks again: the others are those of other members
-  const disk = claim.handles?.get(claim.dumpedOn ?? '');
+  const disk = claim.dumps?.get(claim.dumpedOn ?? '')?.handle;
   const own = free.find(({ handle }) => disk !== undefined && handle === disk);
   if (own)
     return [

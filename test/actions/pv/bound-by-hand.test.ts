@@ -54,7 +54,8 @@ it('one disk is not two volumes because its dump has another name', async () => 
 it.each([
   ['snap-1', 'blocked'],
   ['snap-2', 'satisfied'],
-])('a colleague has restored %s of two', async (snapshotId, effect) => {
+  ['snap-unknown', 'blocked'],
+])('a claim has two snapshots, and a colleague has restored %s', async (snapshotId, effect) => {
   const world = {
     objects: [...around, volume(AFTER)],
     volumes: [ec2Volume('vol-0', { snapshotId, createTime: AFTER })],
@@ -83,3 +84,48 @@ it('a raw disk is not taken for a filesystem, also where a person has chosen it'
   const planned = await planIn(pvRebind, { ...INPUT, manifests: '/m', choose: { 'data-db-0': 'pv-0' } }, world, told);
   expect(blockedBecause(planned)).toContain('would FORMAT it');
 });
+
+it('the manifest of a volume names another server', async () => {
+  const on = (server: string): KubeObject => {
+    const pv = volume(BEFORE);
+    return {
+      ...pv,
+      spec: {
+        ...(pv['spec'] as object),
+        csi: { driver: 'nfs.csi.k8s.io', volumeHandle: 'a', volumeAttributes: { server } },
+      },
+    };
+  };
+  const world = { objects: [...around, on('old')], files: [{ path: '/m/pv.json', text: JSON.stringify(on('new')) }] };
+  const planned = await planIn(pvRebind, { ...INPUT, manifests: '/m' }, world, told);
+  expect(blockedBecause(planned)).toContain('is on server=old, and its manifest says server=new');
+});
+
+it.each([
+  ['acid.zalan.do/v1 postgresql', 'pgdata-db', ebsRestore, 'can become the leader'],
+  ['postgresql.cnpg.io/v1 Cluster', 'db', pvRebind, 'db-1 still has its disk'],
+])(
+  'a colleague has restored the first member of a %s, and the other one has its disk',
+  async (type, stem, step, says) => {
+    const [apiVersion, kind] = type.split(' ');
+    const database = {
+      apiVersion,
+      kind,
+      metadata: { name: 'db' },
+      spec: { numberOfInstances: 2 },
+      status: { currentPrimary: 'db-0' },
+    };
+    const pvs = [0, 1].map((at) => pvObject({ name: `pv-${at}`, handle: `vol-${at}`, claim: `shop/${stem}-${at}` }));
+    const first = ec2VolumeFor('vol-0', `${stem}-0`);
+    const world = {
+      objects: [namespaceObject(), nodeObject(), ...pvs],
+      volumes: [{ ...first, snapshotId: 'snap-0', createTime: AFTER }, ec2VolumeFor('vol-1', `${stem}-1`)],
+      snapshots: [ec2Snapshot('snap-0', 'vol-gone', { tags: first.tags, startTime: BEFORE })],
+      files: [{ path: '/m/db.json', text: JSON.stringify(database) }],
+    };
+    for (const choices of [{}, { [`shop/${stem}-0`]: 'vol-0' }])
+      expect(
+        blockedBecause(await planIn(step, { namespace: 'shop', manifests: '/m' }, world, { ...told, choices })),
+      ).toContain(says);
+  },
+);
