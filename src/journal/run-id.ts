@@ -32,8 +32,8 @@ export function byStart(one: Begun, other: Begun): number {
   return minuteOf(one.run).localeCompare(minuteOf(other.run)) || one.startedAt.localeCompare(other.startedAt);
 }
 
-/** Without the characters that are taken for one another: 0 and o, 1 and l and i. */
-const LETTERS = 'abcdefghjkmnpqrstuvwxyz23456789';
+/** Without the characters that are taken for one another: 0 and o, 1 and l and i. Without vowels, so that it spells no word. */
+const LETTERS = 'bcdfghjkmnpqrstvwxz23456789';
 
 function suffix(): string {
   return Array.from({ length: 4 }, () => LETTERS[randomInt(LETTERS.length)]).join('');

@@ -6,7 +6,7 @@ const at = (time: string) => ({ now: () => Date.parse(time) });
 describe('the id of a run', () => {
   it('says when and what, and ends in letters that are not mistaken for others', () => {
     const id = newRunId('namespace-deleted', at('2026-11-21T06:19:42Z'));
-    expect(id).toMatch(/^20261121-0619-namespace-deleted-[abcdefghjkmnpqrstuvwxyz2-9]{4}$/);
+    expect(id).toMatch(/^20261121-0619-namespace-deleted-[bcdfghjkmnpqrstvwxz2-9]{4}$/);
   });
 
   it('sorts by time and differs within a minute', () => {
