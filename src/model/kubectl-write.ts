@@ -16,6 +16,8 @@ const WITH_VALUE = new Set([
   ...['--replicas', '--current-replicas', '--timeout', '--grace-period'],
 ]);
 const FOR_GET = new Set(['--context', '--kubeconfig', '-n', '--namespace', '-l', '--selector', '--ignore-not-found']);
+/** kubectl still takes each spelling of false for `orphan` (its `parseCascadingFlag`). */
+const ORPHANS = /^(?:orphan|0|f|F|false|False|FALSE)$/;
 const KNOWN = new Set([...WITH_VALUE, ...FOR_GET, '--all', '--cascade', '--force', '--now', '--wait']);
 
 /**
@@ -41,7 +43,7 @@ export function kubectlWriteOf([program, ...words]: readonly string[]): KubectlW
     does:
       verb === 'scale'
         ? { verb, replicas: replicasOf(flags.get('--replicas')) }
-        : { verb, orphans: flags.get('--cascade') === 'orphan' },
+        : { verb, orphans: ORPHANS.test(flags.get('--cascade') ?? '') },
   };
 }
 

@@ -16,6 +16,8 @@ test.each([
 
 test.each([
   ['delete sts db --cascade=orphan', { verb: 'delete', orphans: true }],
+  ['delete sts db --cascade=false', { verb: 'delete', orphans: true }],
+  ['delete sts db --cascade=0', { verb: 'delete', orphans: true }],
   ['delete sts db --cascade orphan', { verb: 'delete', orphans: false }],
   ['delete sts db --cascade=orphan --cascade=background', { verb: 'delete', orphans: false }],
   ['scale sts db --replicas=3 --replicas=0', { verb: 'scale', replicas: 0 }],
