@@ -57,3 +57,11 @@ test.each([
   const backups = [withStatus(backup('good', 12, 19, 0), {}), withStatus(backup('next', 16, 30, 0), more)];
   expect(after([held, shop, ...backups], open)).toEqual(found);
 });
+
+test.each([
+  [[], ASKED],
+  [[made('Namespace blog', 10)], []],
+])('a backup of another namespace expires soon, beside %j', (objects, found) => {
+  const other = { ...backup('good', 12, 19), spec: { includedNamespaces: ['blog'] } };
+  expect(after([held, shop, other, ...objects], open)).toEqual(found);
+});

@@ -11,6 +11,7 @@ import {
   appliesAll,
   isCompared,
   isComparedOfLate,
+  isSkipped,
   prunedUncompared,
   syncs,
   writesIgnored,
@@ -249,7 +250,7 @@ function prunedAfter(was: Thing | undefined, is: Thing, view: ClusterView): Reac
   if (!sync || (was && sync === pruningOf(was) && !isElsewhere(was, is) && isAskedAlike(was, is))) return [];
   if (!was && isOfApplications(is))
     return [...pruned(is, false, view), ...orphansIn(view).map(({ thing, owner }) => orphaned(thing, owner, is))];
-  const isKnown = was !== undefined && !isSkipped(was) && !isElsewhere(was, is) && isComparedOfLate(was, is, view);
+  const isKnown = was !== undefined && !isElsewhere(was, is) && isComparedOfLate(was, is, view);
   return [...pruned(is, isKnown, view), ...prunedUncompared(is)];
 }
 
@@ -368,11 +369,6 @@ export function pruningOf(application: Thing): 'automated' | 'asked' | undefined
   if (isSkipped(application)) return undefined;
   const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
   return isJsonObject(automated) && automated['prune'] === true ? 'automated' : undefined;
-}
-
-/** Argo CD leaves it alone altogether, comparisons included. */
-function isSkipped({ object }: Thing): boolean {
-  return object.metadata.annotations?.['argocd.argoproj.io/skip-reconcile'] === 'true';
 }
 
 /** `enabled`, `allowEmpty` and `selfHeal` each let a sync happen that did not. */

@@ -12,6 +12,11 @@ export function syncs({ object }: Thing): boolean {
   return fieldOf(object, 'operation', 'sync') !== undefined || isJsonObject(automated);
 }
 
+/** Argo CD leaves it alone altogether, comparisons included. It reads the value with Go's `ParseBool`. */
+export function isSkipped({ object }: Thing): boolean {
+  return /^(?:1|t|T|true|True|TRUE)$/.test(object.metadata.annotations?.['argocd.argoproj.io/skip-reconcile'] ?? '');
+}
+
 /** Whether its status tells what it would prune: compared without an error, and with the source that it has now. */
 export function isCompared({ object }: Thing): boolean {
   const asked = fieldOf(object, 'operation', 'sync');
@@ -87,7 +92,7 @@ const WHEN_ASKED = 10 * 60_000;
  * missed a commit: it has to be asked first, as `argocd/unfreeze` does.
  */
 export function isComparedOfLate(was: Thing, is: Thing, { now }: ClusterView): boolean {
-  if (!isCompared(is)) return false;
+  if (!isCompared(is) || isSkipped(was)) return false;
   const { annotations = {} } = was.object.metadata;
   const isAsked = annotations[UNFREEZING] !== undefined;
   if (annotations[HOLD_NOTES.freeze] !== undefined && !isAsked) return false;

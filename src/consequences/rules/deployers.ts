@@ -8,7 +8,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
 import { isElsewhere, PLACE } from './argocd-applications.ts';
-import { asUncompared, isAtRest, isCompared, syncs } from './argocd-comparison.ts';
+import { asUncompared, isAtRest, isCompared, isSkipped, syncs } from './argocd-comparison.ts';
 import { throughNewApplications } from './argocd-elsewhere.ts';
 import { claimsElsewhere, isKept, leftBehind, managedBy, marks, trackedBy } from './argocd-resources.ts';
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
@@ -19,6 +19,7 @@ import { bringsDeployers, bringsHub, claimsBeside } from './restores.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
 import { stallDoubts, stalledFor } from './stalled.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
+import { goesWhenApplied } from './waiting-data.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
 const ARGO = 'argoproj.io';
@@ -58,10 +59,11 @@ export const deployers: ConsequenceRule = {
       ...(reachOfStart(event, view) ?? reachOf(event, view)),
       ...waiting.flatMap((one) => throughSync(one, view)),
     ];
-    // of its own volumes the rule of Applications knows more: whether Git has them as they are
+    // of its own volumes the rule of Applications knows more: whether Git has them as they are. That needs a comparison that still holds
+    const isKnown = isKind(is, ARGO, 'Application') && !(was && (isSkipped(was) || ignoresLess(was, is)));
     const own = new Set(
-      (isKind(is, ARGO, 'Application') ? managedBy(is, view) : [])
-        .filter(({ kind }) => kind !== 'VolumeSnapshotContent')
+      (isKnown ? managedBy(is, view) : [])
+        .filter(({ kind, thing }) => kind !== 'VolumeSnapshotContent' && !goesWhenApplied(thing))
         .map(({ thing }) => thing.object),
     );
     const data = reach.filter(

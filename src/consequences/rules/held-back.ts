@@ -12,6 +12,7 @@ import { claimsBeingDeleted, keptByPods } from './kept-by-pods.ts';
 import { dataElsewhere, dataInReach } from './reach.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
 import { sharedDisksIn } from './shared-disks.ts';
+import { goesWhenApplied } from './waiting-data.ts';
 
 /** Data that is to be deleted already, and that only something which is stuck still keeps. */
 export interface HeldBack {
@@ -28,6 +29,8 @@ export interface HeldBack {
   readonly deployerAt?: Thing['endpoint'];
   /** It is on a cluster that drctl cannot see, so its disk may go. */
   readonly isUnseen?: true;
+  /** It has policy Retain, which the deployer takes back. So keep-volumes does not help. */
+  readonly isWrittenBack?: true;
   /** It waits for something to go, so the end of a pod may be enough. */
   readonly byEnds?: boolean;
   /** It waits until workloads are healthy, so any change of one may be enough: fewer members, for example. */
@@ -51,6 +54,7 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
     ...usedByAnother(view),
     ...toBePruned(view),
     ...toBeScaled(view),
+    ...toBeWrittenBack(view),
     ...toBeDeleted(view),
     ...perhapsPruned(view),
     ...behindDependencies(view),
@@ -60,7 +64,9 @@ export function heldBackIn(view: ClusterView): HeldBack[] {
     const thing = one.isUnseen ? one.thing : view.find(one.thing);
     return thing ? [{ ...one, thing }] : [];
   });
-  return [...claims, ...others].filter(({ thing, isUnseen }) => isUnseen ?? dataOf(thing, view) === 'lost');
+  return [...claims, ...others].filter(({ thing, isUnseen, isWrittenBack }) =>
+    isWrittenBack ? goesWhenApplied(thing) : (isUnseen ?? dataOf(thing, view) === 'lost'),
+  );
 }
 
 /** By view, as the cluster was found: asked for each of ten thousand Changes. */
@@ -142,7 +148,7 @@ function toBePruned(view: ClusterView): HeldBack[] {
 function toBeScaled(view: ClusterView): HeldBack[] {
   return view
     .ofKind('argoproj.io', 'Application')
-    .filter(({ object }) => isAboutToSync(object) && textAt(object, 'status', 'sync', 'status') === 'OutOfSync')
+    .filter(isSyncDue)
     .flatMap((application) =>
       scaledBySync(application, '', view).map(({ thing }) => ({
         thing,
@@ -152,6 +158,30 @@ function toBeScaled(view: ClusterView): HeldBack[] {
         byHealth: true,
       })),
     );
+}
+
+/** A sync that has not come to a kept volume yet writes its policy back when it does. */
+function toBeWrittenBack(view: ClusterView): HeldBack[] {
+  return view
+    .ofKind('argoproj.io', 'Application')
+    .filter(isSyncDue)
+    .flatMap((application) =>
+      managedBy(application, view)
+        .filter(({ thing }) => goesWhenApplied(thing))
+        .map(({ thing }): HeldBack => ({
+          thing,
+          namespaces: namespacesOf([application]),
+          stuck: `a sync of ${nameOf(application)}`,
+          why: 'Its claim is gone, and that sync may write policy Delete back, which deletes the disk',
+          isWrittenBack: true,
+          byHealth: true,
+          deployerAt: application.endpoint,
+        })),
+    );
+}
+
+function isSyncDue({ object }: Thing): boolean {
+  return isAboutToSync(object) && textAt(object, 'status', 'sync', 'status') === 'OutOfSync';
 }
 
 /** An Application that cannot be read may wait in any of these ways. */

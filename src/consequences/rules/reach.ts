@@ -21,7 +21,7 @@ import {
 } from './flux-resources.ts';
 import { withoutOwners } from './garbage-collector.ts';
 import { volumesOf } from './operators.ts';
-import { isReleased, waitingData } from './waiting-data.ts';
+import { dataBehind, isReleased, waitingData } from './waiting-data.ts';
 
 const ARGO = 'argoproj.io';
 
@@ -46,7 +46,7 @@ export function dataInReach(written: readonly Thing[], view: ClusterView): Thing
     ({ endpoint, object }) => isAnywhere || places.has(`${endpoint} ${object.metadata.namespace ?? ''}`),
   );
   const waiting = reached.some(deploysPrograms)
-    ? [...waitingData(view).map(({ thing }) => thing), ...withoutOwners(view).filter(isData)]
+    ? [...waitingData(view).flatMap((one) => dataBehind(one, view)), ...withoutOwners(view).filter(isData)]
     : [];
   const isNew = reached.some((one) => hasNewSource(one, view));
   const adopted = isNew || isAnywhere || reached.some(isListStale) ? keptAgainstManifest(view, isNew) : [];
@@ -226,7 +226,8 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
     return metadata.name.startsWith('*')
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
       : 'It is on another cluster';
-  if (kind === 'Backup') return 'Velero deletes an expired backup once it runs and its storage is writable';
+  if (kind === 'Backup')
+    return 'Velero deletes an expired backup once it runs and its storage is writable. So it does with one that a DeleteBackupRequest names';
   return metadata.deletionTimestamp === undefined
     ? keep
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;

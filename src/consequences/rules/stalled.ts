@@ -127,8 +127,11 @@ function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {
     .map((one) => doubtOf(one, is));
 }
 
-function doubtOf({ thing, stuck, why }: HeldBack, cause: Thing): Reaction {
-  const through = `${nameOf(cause)} may let ${stuck} go on. ${why}. To keep its disk, run keep-volumes (pv/retain) for its namespace first`;
+function doubtOf({ thing, stuck, why, isWrittenBack }: HeldBack, cause: Thing): Reaction {
+  const keep = isWrittenBack
+    ? 'write policy Retain into its manifest'
+    : 'run keep-volumes (pv/retain) for its namespace';
+  const through = `${nameOf(cause)} may let ${stuck} go on. ${why}. To keep its disk, ${keep} first`;
   return { thing, through, data: 'unknown', may: true };
 }
 

@@ -160,13 +160,17 @@ function isHeld({ object }: Thing): boolean {
 const WEEK = 7 * 86_400_000;
 
 /**
- * The backups that expire within a week, and may be the last copy of a namespace that drctl has protected. While the namespace is gone, all
- * count. Once it is back, its claims may still be gone or empty. So a backup then counts unless a later one replaces it.
+ * The backups that expire within a week, and may be the last copy of a namespace that drctl has protected, or that they name and that is gone.
+ * While the namespace is gone, all count.
+ * Once it is back, its claims may still be gone or empty. So a backup then counts unless a later one replaces it.
  */
 function lastCopies(location: Thing, view: ClusterView): Reaction[] {
   const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
   const namespaces = Object.values(holdMarksIn(location.object.metadata.annotations)).flatMap((mark) => mark.for ?? []);
-  return namespaces.flatMap((namespace) => {
+  const gone = backupsIn(location, view)
+    .flatMap(({ object }) => textsAt(object, 'spec', 'includedNamespaces'))
+    .filter((name) => /^[a-z\d-]+$/.test(name) && !there.has(name));
+  return [...new Set([...namespaces, ...gone])].flatMap((namespace) => {
     const own = backupsIn(location, view).filter(({ object }) => {
       const included = textsAt(object, 'spec', 'includedNamespaces');
       return included.length === 0 || included.some((name) => matchesGlob(namespace, name));

@@ -1,5 +1,6 @@
 import { backupToDelete } from '../../inventory/deletion-requests.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
+import { writtenBackOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
@@ -29,6 +30,20 @@ const DUE = new WeakMap<ClusterView, readonly Thing[]>();
 /** A volume is Failed after a deletion that did not work. Kubernetes tries it again. */
 export function isReleased({ object }: Thing): boolean {
   return object.kind === 'PersistentVolume' && ['Released', 'Failed'].includes(textAt(object, 'status', 'phase') ?? '');
+}
+
+/** A kept volume without a claim, whose manifest says Delete. The next apply of that manifest deletes its disk. */
+export function goesWhenApplied(one: Thing): boolean {
+  const hasDeadClaim = isReleased(one) && textAt(one.object, 'spec', 'claimRef', 'uid') !== undefined;
+  return hasDeadClaim && writtenBackOf(one.object)?.policy === 'Delete';
+}
+
+/** The backups that a waiting request deletes. Any other object stands for itself. */
+export function dataBehind({ thing }: Waiting, view: ClusterView): readonly Thing[] {
+  const name = backupToDelete(thing.object);
+  return name === undefined
+    ? [thing]
+    : view.ofKind('velero.io', 'Backup').filter(({ object }) => object.metadata.name === name);
 }
 
 function waitingIn(one: Thing, view: ClusterView): Waiting[] {
