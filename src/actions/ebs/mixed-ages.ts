@@ -7,7 +7,7 @@ import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
-import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
 interface Restored {
@@ -27,6 +27,8 @@ interface Kept {
 interface Seen {
   readonly survey: Survey;
   readonly objects: readonly KubeObject[];
+  /** By the name of a claim: the disk that a choice or the manifests give it. */
+  readonly named: ReadonlyMap<string, CloudVolume>;
 }
 
 interface Conflict extends Restored {
@@ -66,7 +68,7 @@ export function mixedAges(
 function keptIn(
   restored: readonly Restored[],
   disks: ReadonlyMap<string, { readonly id: string }>,
-  { survey: { volumes }, objects }: Seen,
+  { survey: { volumes }, objects, named }: Seen,
   { impactAt }: Situation,
 ): Kept[] {
   const released = new Map(
@@ -82,7 +84,8 @@ function keptIn(
       : [],
   );
   const replaced = new Set(restored.map(({ claim }) => claim.name));
-  return [...[...disks].map(([name, { id }]) => ({ name, id, releasedAt: released.get(id) })), ...others].filter(
+  const old = new Map([...[...named].filter(([, disk]) => !isMadeAfter(disk.createTime, impactAt)), ...disks]);
+  return [...[...old].map(([name, { id }]) => ({ name, id, releasedAt: released.get(id) })), ...others].filter(
     ({ name }) => !replaced.has(name),
   );
 }

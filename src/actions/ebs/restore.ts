@@ -48,21 +48,25 @@ import {
   orphanedSnapshots,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
-import { askAboutSource, restoredByOther, sourcesOfOthers } from './restored-by-others.ts';
+import {
+  askAboutSource,
+  observeOthers,
+  type OthersSeen,
+  passedOverTexts,
+  restoredByOther,
+} from './restored-by-others.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { lateText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { mixedAges } from './mixed-ages.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
-interface Seen {
+interface Seen extends OthersSeen {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
   /** Of volumes of the namespace's claims. */
   readonly snapshots: readonly OwnedSnapshot[];
   /** Those that name another cluster, and may be of this one all the same. */
   readonly moved: readonly OwnedSnapshot[];
-  /** By id: the snapshots from which others have made disks since the disaster. */
-  readonly sources: ReadonlyMap<string, CloudSnapshot>;
   readonly holders: readonly Holders[];
   /** Ids of disks that were made from a snapshot of what may be an empty disk. */
   readonly copies: ReadonlySet<string>;
@@ -128,8 +132,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     all.length + moved.length > 0
       ? await Promise.all([workloadsIn(given.namespace, kube), classesIn(objects, kube)])
       : [[], []];
-  const sources = await sourcesOfOthers(seen.cloud?.volumes ?? [], world.cloud, situation);
-  const found = { snapshots: all, moved, sources, holders, copies, orphans };
+  const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
+  const found = { ...others, snapshots: all, moved, holders, copies, orphans };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
@@ -304,13 +308,14 @@ function lookThrough(seen: Seen, situation: Situation) {
     const claim = claims.get(claimIn(snapshot)?.name ?? '');
     return claim ? { claim, snapshot } : [];
   });
-  const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen.sources, situation) ?? []);
+  const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen, situation) ?? []);
   const theirs = others.flatMap(({ claim, snapshot }) => (snapshot ? { claim, snapshot } : []));
   const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), seen, situation);
   const ofOthers = askAboutSource(others, situation) ?? agesOf(theirs).blocked;
   const texts = [
     ...sinceText(used),
     ...agesOf([...restored, ...theirs]).warnings,
+    ...passedOverTexts(others, situation),
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, about(match), situation)),
   ];

@@ -1,9 +1,12 @@
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
-import type { OwnedSnapshot } from '../../inventory/disks.ts';
+import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { isRestoredByStep } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { type Match, ownerOf } from '../../inventory/match.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { snapshotsOf } from '../next.ts';
@@ -24,26 +27,52 @@ function isOfOther(disk: CloudVolume, situation: Situation): boolean {
   return isRestored(disk, situation) && !isOwnCopy(disk, situation);
 }
 
-/** By id: the snapshots from which others have made some of these disks. */
-export async function sourcesOfOthers(
-  disks: readonly CloudVolume[],
+export interface OthersSeen {
+  /** By the name of a claim: the disk that a choice or the manifests give it. It may have neither tags nor a PersistentVolume. */
+  readonly named: ReadonlyMap<string, CloudVolume>;
+  /** By id: the snapshots from which others have made disks since the disaster. */
+  readonly sources: ReadonlyMap<string, CloudSnapshot>;
+}
+
+/** `pvs` are all of the cluster. */
+export async function observeOthers(
+  claims: readonly ExpectedClaim[],
+  { survey, pvs }: { readonly survey: Survey; readonly pvs: readonly PvFacts[] },
   cloud: CloudReader,
   situation: Situation,
-): Promise<ReadonlyMap<string, CloudSnapshot>> {
-  const ids = new Set(disks.flatMap((disk) => (isOfOther(disk, situation) ? (disk.snapshotId ?? []) : [])));
-  return new Map((ids.size === 0 ? [] : await cloud.snapshots({ ids: [...ids] })).map((one) => [one.id, one]));
+): Promise<OthersSeen> {
+  if (!survey.cloud) return { named: new Map(), sources: new Map() };
+  const live = new Map(pvs.map((pv) => [pv.name, pv]));
+  const pairs = claims.flatMap(({ name, chosen, dumpedOn, wasOn, dumps }) => {
+    const said = chosen ?? dumpedOn ?? wasOn ?? '';
+    const id = ec2VolumeIdOf((live.get(said) ?? dumps?.get(said))?.handle ?? said);
+    return id === undefined ? [] : { name, id };
+  });
+  const disks = new Map(survey.cloud.volumes.map((disk) => [disk.id, disk]));
+  const unknown = pairs.flatMap(({ id }) => (disks.has(id) ? [] : id));
+  for (const disk of unknown.length === 0 ? [] : await cloud.volumes({ ids: unknown })) disks.set(disk.id, disk);
+  const ids = new Set(
+    [...disks.values()].flatMap((disk) => (isOfOther(disk, situation) ? (disk.snapshotId ?? []) : [])),
+  );
+  const named = pairs.flatMap(({ name, id }) => {
+    const disk = disks.get(id);
+    return disk && isThere(disk) ? [[name, disk] as const] : [];
+  });
+  const sources = ids.size === 0 ? [] : await cloud.snapshots({ ids: [...ids] });
+  return { named: new Map(named), sources: new Map(sources.map((one) => [one.id, one])) };
 }
 
 /** Undefined unless the claim would get such a disk. A step that has Velero restore judges its backup itself. */
 export function restoredByOther(
   { claim, candidates, setAside, live }: Match,
   snapshots: readonly OwnedSnapshot[],
-  sources: ReadonlyMap<string, CloudSnapshot>,
+  { named, sources }: OthersSeen,
   situation: Situation,
 ): RestoredByOther | undefined {
-  const [{ cloud: disk } = {}, other] = candidates.filter((one) =>
+  const [first, other] = candidates.filter((one) =>
     claim.chosen === undefined ? !setAside.includes(one) : isNamed(one, claim.chosen, situation.impactAt),
   );
+  const disk = first?.cloud ?? named.get(claim.name);
   if (!disk || other || !isOfOther(disk, situation) || (live && isRestoredByStep(live))) return undefined;
   const own = snapshots.flatMap(({ snapshot }) => (snapshot.madeFor.name === claim.name ? snapshot : []));
   return { claim, disk, own, snapshot: sources.get(disk.snapshotId ?? '') };
@@ -51,11 +80,10 @@ export function restoredByOther(
 
 /** Blocked where such a disk is not from the newest snapshot of its claim, until a person chooses. */
 export function askAboutSource(all: readonly RestoredByOther[], { impactAt }: Situation): Planned | undefined {
-  for (const { claim, disk, snapshot, own } of all) {
+  for (const one of all) {
+    const { claim, disk, snapshot, own } = one;
     const source = own.find(({ id }) => id === disk.snapshotId);
-    const better = newestOfEach(
-      own.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt)),
-    ).filter((one) => !source || (!one.isCopied && Date.parse(one.startTime) > Date.parse(source.startTime)));
+    const better = newerThan(source, one, impactAt);
     if (claim.chosen !== undefined || (source && better.length === 0)) continue;
     const of = `${claim.namespace}/${claim.name}`;
     const why = source ? `${better[0]?.id ?? ''} may have newer data` : strangerText(snapshot);
@@ -71,6 +99,28 @@ export function askAboutSource(all: readonly RestoredByOther[], { impactAt }: Si
     };
   }
   return undefined;
+}
+
+/** Possible losses, as sentences: a person has chosen such a disk, and its claim has a newer snapshot. */
+export function passedOverTexts(all: readonly RestoredByOther[], { impactAt }: Situation): string[] {
+  return all.flatMap((one) => {
+    const [newer] = newerThan(one.snapshot, one, impactAt);
+    return newer
+      ? `${newer.id} may have newer data of ${one.claim.namespace}/${one.claim.name} than ${one.disk.id}`
+      : [];
+  });
+}
+
+/** Of each volume that the claim had, the last snapshot of before the disaster. With a `source`, only those that are newer than it. */
+function newerThan(
+  source: CloudSnapshot | undefined,
+  { own }: RestoredByOther,
+  impactAt: string | undefined,
+): CloudSnapshot[] {
+  const usable = own.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt));
+  return newestOfEach(usable).filter(
+    (one) => !source || (!one.isCopied && Date.parse(one.startTime) > Date.parse(source.startTime)),
+  );
 }
 
 function strangerText(snapshot: CloudSnapshot | undefined): string {

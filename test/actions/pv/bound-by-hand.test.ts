@@ -64,6 +64,8 @@ it.each([
     ),
   };
   expect((await planIn(ebsRestore, INPUT, world, told)).effect).toBe(effect);
+  const chosen = await planIn(ebsRestore, { ...INPUT, choose: { 'data-db-0': 'vol-0' } }, world, told);
+  expect(JSON.stringify(chosen).includes('snap-2 may have newer data')).toBe(effect === 'blocked');
 });
 
 it.each([
@@ -127,5 +129,34 @@ it.each([
       expect(
         blockedBecause(await planIn(step, { namespace: 'shop', manifests: '/m' }, world, { ...told, choices })),
       ).toContain(says);
+  },
+);
+
+it.each(['choices', 'manifests'])(
+  'only %s name the restored disk of one member, and the old one of the other',
+  async (by) => {
+    const database = {
+      apiVersion: 'acid.zalan.do/v1',
+      kind: 'postgresql',
+      metadata: { name: 'db' },
+      spec: { numberOfInstances: 2 },
+    };
+    const pvs = [0, 1].map((at) =>
+      volume(BEFORE, { name: `pv-${at}`, handle: `vol-${at}`, claim: `shop/pgdata-db-${at}` }),
+    );
+    const world = {
+      objects: [namespaceObject(), nodeObject()],
+      volumes: [ec2Volume('vol-0', { snapshotId: 'snap-0', createTime: AFTER }), ec2Volume('vol-1')],
+      snapshots: [ec2Snapshot('snap-0', 'vol-gone', { tags: ec2VolumeFor('', 'pgdata-db-0').tags, startTime: BEFORE })],
+      files: [
+        {
+          path: '/m/db.json',
+          text: JSON.stringify({ kind: 'List', items: [database, ...(by === 'manifests' ? pvs : [])] }),
+        },
+      ],
+    };
+    const choices = by === 'choices' ? { 'shop/pgdata-db-0': 'vol-0', 'shop/pgdata-db-1': 'vol-1' } : {};
+    const planned = await planIn(ebsRestore, { namespace: 'shop', manifests: '/m' }, world, { ...told, choices });
+    expect(blockedBecause(planned)).toContain('can become the leader');
   },
 );
