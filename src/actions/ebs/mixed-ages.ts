@@ -6,13 +6,16 @@ import { siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import type { Planned, Situation } from '../../model/action.ts';
+import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
 interface Restored {
   readonly claim: ExpectedClaim;
   readonly snapshot: CloudSnapshot;
+  /** Where somebody else has made the disk already. */
+  readonly disk?: CloudVolume;
 }
 
 /** A claim that still has its old volume. */
@@ -20,6 +23,8 @@ interface Kept {
   readonly name: string;
   /** Absent: it is no disk of EC2. */
   readonly id?: string;
+  /** Its data was copied after the incident start. */
+  readonly isCopy?: true;
   /** RFC 3339: when the volume lost its claim. */
   readonly releasedAt?: string | undefined;
 }
@@ -29,6 +34,8 @@ interface Seen {
   readonly objects: readonly KubeObject[];
   /** By the name of a claim: the disk that a choice or the manifests give it. */
   readonly named: ReadonlyMap<string, CloudVolume>;
+  /** All claims that get data from a snapshot, whoever makes the disk. */
+  readonly all: readonly Restored[];
 }
 
 interface Conflict extends Restored {
@@ -37,8 +44,8 @@ interface Conflict extends Restored {
 }
 
 /**
- * Older data on one claim can harm the newer data of its database. `blocked` until a person has chosen that snapshot; the harm is then among
- * the `warnings`. `disks` are the old disks in EC2, by claim.
+ * Older data on one claim can harm the newer data of its database. `blocked` until a person has chosen that snapshot, or has accepted a disk
+ * that somebody made from it. The harm is then among the `warnings`. `disks` are the old disks in EC2, by claim.
  */
 export function mixedAges(
   restored: readonly Restored[],
@@ -51,18 +58,46 @@ export function mixedAges(
   const databases = objects.filter(
     (one) => operatorOf(one) && restored.some(({ claim }) => operatorOf(one)?.marksOf(one, claim.name)),
   );
-  const all = databases.flatMap((database) => conflictsIn(database, restored, kept, objects));
+  // a snapshot of after the incident start has all that its disk had
+  const isWhole = ({ snapshot }: Restored): boolean =>
+    !snapshot.isCopied && isMadeAfter(snapshot.startTime, situation.impactAt);
+  const whole = seen.all
+    .filter(isWhole)
+    .map(({ claim, disk }): Kept => ({ name: claim.name, isCopy: true, ...(disk && { id: disk.id }) }));
+  const all = databases.flatMap((database) => [
+    ...conflictsIn(database, restored.filter(isWhole), kept, objects),
+    ...conflictsIn(
+      database,
+      restored.filter((one) => !isWhole(one)),
+      [...kept, ...whole],
+      objects,
+    ),
+  ]);
   const warnings = [
     ...all.slice(0, 1).map(({ because }) => because),
     ...databases.flatMap(archiveText),
     ...(all.length > 0 ? [] : memberText(restored, kept, objects)),
   ];
-  const open = all.filter(({ claim, snapshot }) => claim.chosen !== snapshot.id);
+  const open = all.filter((one) => one.claim.chosen !== one.snapshot.id && !isOverridden(guardOf(one), situation));
   const [first] = open;
   if (!first) return { warnings };
+  const stop = { effect: 'blocked', because: first.because, next: first.next, lasting: true } as const;
+  // a choice of the snapshot would make a second disk, and leave the one that is there unused
+  if (first.disk) return { warnings, blocked: { ...stop, guards: [guardOf(first)] } };
   const flags = new Set(open.map(({ claim, snapshot }) => `--choose ${claim.namespace}/${claim.name}=${snapshot.id}`));
   const next = [...first.next, `to take the snapshot as it is: ${[...flags].join(' ')}`];
-  return { warnings, blocked: { effect: 'blocked', because: first.because, next, lasting: true } };
+  return { warnings, blocked: { ...stop, next } };
+}
+
+function guardOf({ claim, snapshot }: Restored): Guard {
+  const object = `${claim.namespace}/${claim.name}`;
+  return {
+    name: 'older-data',
+    object,
+    evidence: digestOf([snapshot.id]),
+    overridable: true,
+    means: 'To take the restored disk as it is',
+  };
 }
 
 function keptIn(
@@ -141,7 +176,7 @@ function staleLeader(database: KubeObject, one: Restored, kept: readonly Kept[])
 function factsOf(database: KubeObject, one: Restored, other: Kept): string {
   const { claim, snapshot } = one;
   return [
-    `Claim ${claim.namespace}/${claim.name} has a snapshot of ${snapshot.startTime}, and ${other.name} still has its disk`,
+    `Claim ${claim.namespace}/${claim.name} has a snapshot of ${snapshot.startTime}, and ${other.name} ${other.isCopy ? 'has one of after the incident start' : 'still has its disk'}`,
     ...(isBefore(other, one)
       ? [`That disk lost its claim at ${other.releasedAt ?? ''}, BEFORE the snapshot, and may have the older data`]
       : []),

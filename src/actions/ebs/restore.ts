@@ -194,7 +194,7 @@ interface Found {
 }
 
 function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
-  const { found, unclear, choices, lost, ofOthers } = lookThrough(seen, situation);
+  const { found, unclear, choices, lost, ofOthers, agesOf } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
@@ -219,7 +219,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear);
-  const ages = mixedAges(found, oldDisksIn(seen.survey, situation), seen, situation);
+  const ages = agesOf(found);
   if (ages.blocked) return ages.blocked;
   const { nodes, volumes } = seen.survey;
   const kept = disksIn(
@@ -309,8 +309,9 @@ function lookThrough(seen: Seen, situation: Situation) {
     return claim ? { claim, snapshot } : [];
   });
   const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen, situation) ?? []);
-  const theirs = others.flatMap(({ claim, snapshot }) => (snapshot ? { claim, snapshot } : []));
-  const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), seen, situation);
+  const theirs = others.flatMap(({ claim, disk, snapshot }) => (snapshot ? { claim, disk, snapshot } : []));
+  const known = { ...seen, all: [...found, ...restored, ...theirs] };
+  const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), known, situation);
   const ofOthers = askAboutSource(others, situation) ?? agesOf(theirs).blocked;
   const texts = [
     ...sinceText(used),
@@ -319,7 +320,7 @@ function lookThrough(seen: Seen, situation: Situation) {
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, about(match), situation)),
   ];
-  return { found, unclear, choices, ofOthers, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
+  return { found, unclear, choices, ofOthers, agesOf, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
 }
 
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */

@@ -101,13 +101,15 @@ export function askAboutSource(all: readonly RestoredByOther[], { impactAt }: Si
   return undefined;
 }
 
-/** Possible losses, as sentences: a person has chosen such a disk, and its claim has a newer snapshot. */
+/** Possible losses, as sentences: a person has chosen such a disk, and it is from a stranger's snapshot, or its claim has a newer one. */
 export function passedOverTexts(all: readonly RestoredByOther[], { impactAt }: Situation): string[] {
   return all.flatMap((one) => {
-    const [newer] = newerThan(one.snapshot, one, impactAt);
-    return newer
-      ? `${newer.id} may have newer data of ${one.claim.namespace}/${one.claim.name} than ${one.disk.id}`
-      : [];
+    const { claim, disk, snapshot, own } = one;
+    const of = `${claim.namespace}/${claim.name}`;
+    if (snapshot && ownerOf(snapshot) !== undefined && !own.some(({ id }) => id === snapshot.id))
+      return `Claim ${of} may not have its own data: ${disk.id} was made from ${snapshot.id}, and ${strangerText(snapshot)}`;
+    const [newer] = newerThan(snapshot, one, impactAt);
+    return newer ? `${newer.id} may have newer data of ${of} than ${disk.id}` : [];
   });
 }
 

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
+import { guardLabel } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import {
   ec2Snapshot,
@@ -160,3 +161,34 @@ it.each(['choices', 'manifests'])(
     expect(blockedBecause(planned)).toContain('can become the leader');
   },
 );
+
+it('a copy of the disk of one member has newer data than the old snapshot of the other', async () => {
+  const database = {
+    apiVersion: 'acid.zalan.do/v1',
+    kind: 'postgresql',
+    metadata: { name: 'db' },
+    spec: { numberOfInstances: 2 },
+  };
+  const world = {
+    objects: [namespaceObject(), nodeObject()],
+    volumes: [0, 1].map((at) => ec2Volume(`vol-${at}`, { snapshotId: `snap-${at}`, createTime: AFTER })),
+    snapshots: [
+      ec2Snapshot('snap-0', 'vol-gone', { tags: ec2VolumeFor('', 'pgdata-db-0').tags, startTime: BEFORE }),
+      ec2Snapshot('snap-1', 'vol-moved', { tags: ec2VolumeFor('', 'earlier').tags, startTime: AFTER }),
+    ],
+    files: [{ path: '/m/db.json', text: JSON.stringify(database) }],
+  };
+  const input = { namespace: 'shop', manifests: '/m', choose: { 'pgdata-db-1': 'vol-1' } };
+  expect(blockedBecause(await planIn(ebsRestore, input, world, told))).toContain('can become the leader');
+
+  const both = { ...told, choices: { 'shop/pgdata-db-0': 'vol-0' } };
+  const stopped = await planIn(ebsRestore, input, world, both);
+  const guards = stopped.effect === 'blocked' ? (stopped.guards ?? []) : [];
+  // only a lasting stop opens the step again where the choice comes with a resume
+  expect(stopped).toMatchObject({ lasting: true, guards: [{ name: 'older-data' }] });
+  const overrides = guards.map((one) => ({ guard: guardLabel(one), evidence: one.evidence }));
+  expect(await planIn(ebsRestore, input, world, { ...both, overrides })).toMatchObject({
+    effect: 'satisfied',
+    lost: expect.stringMatching(/can become the leader.*has the tags of claim shop\/earlier/) as string,
+  });
+});
