@@ -314,7 +314,7 @@ function lookThrough(seen: Seen, situation: Situation) {
   const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), known, situation);
   const ofOthers = askAboutSource(others, situation) ?? agesOf(theirs).blocked;
   const texts = [
-    ...sinceText(used),
+    ...sinceText([...used, ...theirs.map(({ snapshot }) => snapshot)]),
     ...agesOf([...restored, ...theirs]).warnings,
     ...passedOverTexts(others, situation),
     ...unsaidText(used),

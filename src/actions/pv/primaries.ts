@@ -109,11 +109,11 @@ function primaryOf(
 
 /**
  * The primaries that dumps name. A dump of a database that was made after the incident start does not count. None counts if one is seen to be out
- * of date: it lacks a member, a person had to choose the volume of its primary, or only others still have their old disks.
+ * of date: it lacks a member, a person had to choose the volume of its primary, or that volume is from a snapshot.
  */
 function dumpedPrimaries(
   { name, operator, adoption, claims, members, copies = [] }: Omit<Adopted, 'by'>,
-  { all, databases, matches, impactAt }: Known,
+  { all, databases, impactAt }: Known,
 ): string[] {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
   const exported = databases
@@ -128,9 +128,7 @@ function dumpedPrimaries(
     ...exported.flatMap((one) => textsAt(one, 'status', 'instanceNames')),
   ];
   const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
-  const isBehind =
-    named.some((one) => copies.includes(one)) &&
-    matches.some((one) => one.own && members.includes(one.claim.name) && !isCopy(one, impactAt));
+  const isBehind = named.some((one) => copies.includes(one));
   const isDoubted = isBehind || own.some((one) => one.chosen !== undefined && named.includes(one.name));
   // a primary without a volume has a question of its own
   return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
@@ -337,10 +335,13 @@ function questionOf(
 ): { because: string; next: string[] } {
   const database = `${namespace}/${name}`;
   const kept = members.filter((one) => !copies.includes(one));
-  if (absent === undefined && copies.length > 0 && kept.length > 0)
+  if (absent === undefined && copies.length > 0)
     return {
       because: `which member of database ${database} is to be its primary? The data of ${copies.join(' and ')} is from a snapshot or a backup. The others lose what the primary does not have`,
       next: [
+        ...(kept.length === 0
+          ? [`take the member with the newest data. To compare the times, ${snapshotsOf(namespace)}`]
+          : []),
         ...kept.map((member) => `${member} still has its disk: --choose ${database}=${member}`),
         ...copies.map((member) => `to go back to the restored data of ${member}: --choose ${database}=${member}`),
       ],

@@ -189,6 +189,8 @@ it('a copy of the disk of one member has newer data than the old snapshot of the
   const overrides = guards.map((one) => ({ guard: guardLabel(one), evidence: one.evidence }));
   expect(await planIn(ebsRestore, input, world, { ...both, overrides })).toMatchObject({
     effect: 'satisfied',
-    lost: expect.stringMatching(/can become the leader.*has the tags of claim shop\/earlier/) as string,
+    lost: expect.stringMatching(
+      /written to 2 claims.*can become the leader.*has the tags of claim shop\/earlier/,
+    ) as string,
   });
 });
