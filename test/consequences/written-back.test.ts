@@ -36,6 +36,9 @@ describe('a kept volume has lost its claim, and Git gives it policy Delete', () 
     const app = application({ spec: { syncPolicy }, resources: [ofVolume, missing], sync: 'OutOfSync' });
     expect(after([app, kept('Delete')], applying(make(what), true))).toEqual(ASKED);
     expect(after([app, kept('Retain')], applying(make(what), true))).toEqual([]);
+    const annotations = { 'argocd.argoproj.io/tracking-id': 'app:/PersistentVolume:blog/static' };
+    const serverSide = { ...kept('Delete'), metadata: { ...kept('Delete').metadata, annotations } };
+    expect(after([app, serverSide], applying(make(what), true))).toEqual(ASKED);
   });
 });
 

@@ -29,7 +29,7 @@ export interface HeldBack {
   readonly deployerAt?: Thing['endpoint'];
   /** It is on a cluster that drctl cannot see, so its disk may go. */
   readonly isUnseen?: true;
-  /** It has policy Retain, which the deployer takes back. So keep-volumes does not help. */
+  /** It has policy Retain, and its deployer may write Delete over that. So keep-volumes does not help. */
   readonly isWrittenBack?: true;
   /** It waits for something to go, so the end of a pod may be enough. */
   readonly byEnds?: boolean;

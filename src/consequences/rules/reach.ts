@@ -227,7 +227,7 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
       : 'It is on another cluster';
   if (kind === 'Backup')
-    return 'Velero deletes an expired backup once it runs and its storage is writable. So it does with one that a DeleteBackupRequest names';
+    return 'Velero deletes an expired backup once it runs and its storage is writable. It also deletes a backup that a DeleteBackupRequest names';
   return metadata.deletionTimestamp === undefined
     ? keep
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;

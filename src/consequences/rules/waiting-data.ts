@@ -32,10 +32,10 @@ export function isReleased({ object }: Thing): boolean {
   return object.kind === 'PersistentVolume' && ['Released', 'Failed'].includes(textAt(object, 'status', 'phase') ?? '');
 }
 
-/** A kept volume without a claim, whose manifest says Delete. The next apply of that manifest deletes its disk. */
+/** A kept volume without a claim, whose manifest may say Delete. The next apply then deletes its disk. A server-side apply leaves no manifest to read. */
 export function goesWhenApplied(one: Thing): boolean {
   const hasDeadClaim = isReleased(one) && textAt(one.object, 'spec', 'claimRef', 'uid') !== undefined;
-  return hasDeadClaim && writtenBackOf(one.object)?.policy === 'Delete';
+  return hasDeadClaim && writtenBackOf(one.object) !== undefined;
 }
 
 /** The backups that a waiting request deletes. Any other object stands for itself. */
