@@ -69,6 +69,8 @@ export function stepAfter(before: StepState, line: JournalLine): StepState {
         ...(event.output !== undefined && { output: event.output }),
       };
     }
+    case 'step.noticed':
+      return event.isLost ? { ...before, lost: event.because } : before;
     case 'step.regressed':
       return { ...before, regressed: event.because };
     default:

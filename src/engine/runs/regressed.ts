@@ -8,7 +8,7 @@ import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
 import { actionOf, lookAt, plannedStepOf } from '../planning/look.ts';
 import { writeSameField } from '../planning/same-field.ts';
-import { tellNews } from '../steps/news.ts';
+import { tellNewLoss, tellNews } from '../steps/news.ts';
 import { runStep } from '../steps/step.ts';
 
 /** Steps that ended are looked at again: the journal says what happened, the world says what is so. */
@@ -24,6 +24,7 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const look = await lookAt(instance, env, context.planning);
     await tellNews(look.found, instance.id, context);
     const planned = plannedStepOf(look, context.planning);
+    await tellNewLoss(planned, context);
     // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     // Before any data is back, a person's choice may also give work to a step that had none, and that cannot do it.
     const isNeeded =

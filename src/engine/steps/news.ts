@@ -1,3 +1,4 @@
+import type { PlannedStep } from '../../model/plan.ts';
 import type { Look } from '../planning/look.ts';
 import type { RunContext } from './run-context.ts';
 
@@ -13,4 +14,14 @@ export async function tellNews(
     const isKept = recorder.lines().some(({ event }) => event.type === 'step.noticed' && event.because === because);
     if (!isKept) await recorder.record({ type: 'step.noticed', step, because });
   }
+}
+
+/** A choice at a resume may change what is lost, and give a step that has ended nothing to do. The last screen must still tell it. */
+export async function tellNewLoss(
+  { id: step, effect, lost }: PlannedStep,
+  { host, recorder }: Pick<RunContext, 'host' | 'recorder'>,
+): Promise<void> {
+  if (effect !== 'satisfied' || lost === undefined || lost === recorder.state.steps[step]?.lost) return;
+  host.tell({ code: 'warning', level: 'warning', step, data: { because: lost } });
+  await recorder.record({ type: 'step.noticed', step, because: lost, isLost: true });
 }
