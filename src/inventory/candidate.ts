@@ -12,8 +12,6 @@ export interface Use {
   readonly volume: string;
   /** Undefined where only the claim was dumped. */
   readonly handle: string | undefined;
-  /** `Block`, or the type of its filesystem, where the dump says it. */
-  readonly format?: string | undefined;
   /** In ms since 1970. The claim may have stayed there for longer. Infinity where the manifest has no times: it may be the latest. */
   readonly at: number;
 }
@@ -21,7 +19,10 @@ export interface Use {
 /** All that the manifests show of the time before the incident start. */
 export type Uses = Readonly<
   Record<'byClaim' | 'byVolume' | 'byHandle', ReadonlyMap<string | undefined, readonly Use[]>>
->;
+> & {
+  /** By handle: `Block`, or the type of its filesystem, where a dump says it. */
+  readonly formats: ReadonlyMap<string | undefined, string | undefined>;
+};
 
 /** A claim that should be there again, with what its manifest asks for, as far as there is one. */
 export interface ExpectedClaim {

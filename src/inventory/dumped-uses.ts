@@ -17,7 +17,6 @@ export function usesIn(objects: readonly KubeObject[], fallback: string, impactA
             claim: `${claim.namespace}/${claim.name}`,
             volume: name,
             handle,
-            format: formatOf(pv),
             at: lastUseOf(pv, impactAt),
           },
         ]
@@ -31,14 +30,17 @@ export function usesIn(objects: readonly KubeObject[], fallback: string, impactA
     return [{ claim: `${namespace}/${name}`, volume, handle: handles.get(volume), at }];
   });
   const all = [...ofVolumes, ...ofClaims].filter(({ at }) => at > 0);
+  // a dump without a claim tells the format too, and that of the last use wins
+  const formatted = volumes.filter(formatOf).toSorted((a, b) => lastUseOf(a, impactAt) - lastUseOf(b, impactAt) || 0);
   return {
+    formats: new Map(formatted.map((pv) => [pv.handle, formatOf(pv)])),
     byClaim: Map.groupBy(all, ({ claim }) => claim),
     byVolume: Map.groupBy(all, ({ volume }) => volume),
     byHandle: Map.groupBy(all, ({ handle }) => handle),
   };
 }
 
-/** For `Use.format`. */
+/** For `Uses.formats`. */
 export function formatOf({ volumeMode, fsType }: PvFacts): string | undefined {
   return volumeMode === 'Block' ? volumeMode : fsType;
 }

@@ -73,8 +73,7 @@ export function otherFormatProblems(
   { uses }: ExpectedClaim,
   impactAt: string | undefined,
 ): Problem[] {
-  const dumps = (uses?.byHandle.get(pv.handle ?? '') ?? []).filter(({ format }) => format !== undefined);
-  const was = dumps.toSorted((a, b) => b.at - a.at)[0]?.format;
+  const was = uses?.formats.get(pv.handle ?? '');
   // drivers take ext4 where no type is named
   const is = formatOf(pv) ?? 'ext4';
   if (was === undefined || was === is || !isDisk(pv) || !isMadeAfter(pv.createdAt, impactAt)) return [];

@@ -56,8 +56,7 @@ import {
   restoredByOther,
 } from './restored-by-others.ts';
 import { snapshotIndex } from './snapshot-index.ts';
-import { lateText, sinceText, unsaidText } from './snapshot-notes.ts';
-import { mixedAges } from './mixed-ages.ts';
+import { archiveText, lateText, membersText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
 interface Seen extends OthersSeen {
@@ -194,7 +193,7 @@ interface Found {
 }
 
 function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
-  const { found, unclear, choices, lost, ofOthers, agesOf } = lookThrough(seen, situation);
+  const { found, unclear, choices, lost, ofOthers } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
@@ -219,8 +218,6 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear);
-  const ages = agesOf(found);
-  if (ages.blocked) return ages.blocked;
   const { nodes, volumes } = seen.survey;
   const kept = disksIn(
     seen.survey,
@@ -237,8 +234,9 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   if (!nodes.some(({ usable, zone }) => usable && zone !== undefined))
     return { effect: 'blocked', because: 'no node is Ready that could use the volumes', next: ['kubectl get nodes'] };
   const snapshots = found.map(({ snapshot }) => snapshot);
+  const claims = found.map(({ claim }) => claim.name);
   const unsaid = [
-    ...ages.warnings,
+    ...archiveText(claims, seen.objects),
     ...(snapshots.some(({ isCopied }) => isCopied) ? sinceText(snapshots) : []),
     ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
@@ -258,7 +256,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
     wrong: `${are} gone. Snapshots are left`,
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
-    mind: 'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
+    mind: [
+      ...membersText(claims, seen.objects),
+      'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
+    ].join('. '),
     ...lost,
     evidence: [
       snapshotTable(
@@ -303,24 +304,17 @@ function lookThrough(seen: Seen, situation: Situation) {
   );
   const ids = new Set([...made, ...found.map(({ snapshot }) => snapshot.id)]);
   const used = [...seen.snapshots, ...seen.moved].map(({ snapshot }) => snapshot).filter(({ id }) => ids.has(id));
-  const claims = new Map(seen.expected.map((claim) => [claim.name, claim]));
-  const restored = used.flatMap((snapshot) => {
-    const claim = claims.get(claimIn(snapshot)?.name ?? '');
-    return claim ? { claim, snapshot } : [];
-  });
   const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen, situation) ?? []);
-  const theirs = others.flatMap(({ claim, disk, snapshot }) => (snapshot ? { claim, disk, snapshot } : []));
-  const known = { ...seen, all: [...found, ...restored, ...theirs] };
-  const agesOf = (some: readonly Found[]) => mixedAges(some, oldDisksIn(seen.survey, situation), known, situation);
-  const ofOthers = askAboutSource(others, situation) ?? agesOf(theirs).blocked;
+  const restored = [...used.flatMap((one) => claimIn(one)?.name ?? []), ...others.map(({ claim }) => claim.name)];
+  const ofOthers = askAboutSource(others, situation);
   const texts = [
-    ...sinceText([...used, ...theirs.map(({ snapshot }) => snapshot)]),
-    ...agesOf([...restored, ...theirs]).warnings,
+    ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])]),
+    ...archiveText(restored, seen.objects),
     ...passedOverTexts(others, situation),
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, about(match), situation)),
   ];
-  return { found, unclear, choices, ofOthers, agesOf, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
+  return { found, unclear, choices, ofOthers, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
 }
 
 /** The only volume that is left may be of an earlier life of the application, and a snapshot have the data of the last one. */

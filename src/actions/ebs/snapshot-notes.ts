@@ -1,6 +1,8 @@
 import { isMadeAfter } from '../../inventory/lately.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 
 /** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */
 export function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation): string[] {
@@ -33,4 +35,25 @@ export function sinceText(used: readonly CloudSnapshot[]): string[] {
   const time = `${oldest.slice(0, 16)}Z`;
   const when = copy ? `no later than ${time}. ${copy.id} is a copy, and its data may be much older` : `at ${time}`;
   return [`What was written to ${what} is lost; the oldest was taken ${when}`];
+}
+
+function databasesOf(claims: readonly string[], objects: readonly KubeObject[]): KubeObject[] {
+  return objects.filter((one) => operatorOf(one) && claims.some((claim) => operatorOf(one)?.marksOf(one, claim)));
+}
+
+/** `claims` get their data from snapshots. */
+export function archiveText(claims: readonly string[], objects: readonly KubeObject[]): string[] {
+  return databasesOf(claims, objects).flatMap((one) =>
+    operatorOf(one)?.mayArchive?.(one)
+      ? `${one.kind} ${one.metadata.name} may have NEWER data in its WAL archive, which drctl does not read. Restore from that, or keep a copy: the old database may write over it`
+      : [],
+  );
+}
+
+/** A plan cannot show that stop yet: it needs the volumes. `claims` get their data from snapshots. */
+export function membersText(claims: readonly string[], objects: readonly KubeObject[]): string[] {
+  const names = databasesOf(claims, objects).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  return names.length === 0
+    ? []
+    : [`pv/rebind will stop if older data can harm newer data of ${[...new Set(names)].join(' or ')}`];
 }

@@ -26,8 +26,6 @@ export interface Adopted {
   readonly primary?: string;
   /** One that is called the primary, and is none of the members: no volume of it was found. */
   readonly absent?: string;
-  /** Members whose volumes were filled from a snapshot or a backup after the incident start. */
-  readonly copies?: readonly string[];
   /** Who says so. */
   readonly by: string;
 }
@@ -62,14 +60,10 @@ export function adoptedOf(known: Known): Adopted[] {
       const members = claims
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
         .toSorted();
-      const copies = matches.flatMap((one) =>
-        members.includes(one.claim.name) && isCopy(one, known.impactAt) ? one.claim.name : [],
-      );
       const found = {
         name,
         operator,
         adoption,
-        copies,
         claims: claims.map((claim) => claim.name),
         members,
         by: 'nobody',
@@ -83,7 +77,7 @@ export function adoptedOf(known: Known): Adopted[] {
 
 /** What a person says counts first, then what the manifests say of the time before, then claims that are on their old volumes. Nothing is guessed. */
 function primaryOf(
-  { name, operator, adoption, claims, members, copies = [] }: Omit<Adopted, 'by'>,
+  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
   known: Known,
 ): Pick<Adopted, 'primary' | 'absent' | 'by'> {
   const isOwn = (claim: { readonly name: string }): boolean => claims.includes(claim.name);
@@ -96,7 +90,7 @@ function primaryOf(
     'a person': known.all.some((one) => one.name === name && one.chosen !== undefined)
       ? []
       : (known.chosen[name] ?? []),
-    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members, copies }, known),
+    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members }, known),
     'its claims': primariesIn(live.filter(isOwn), adoption),
   };
   const [by, names] = Object.entries(said).find(([, found]) => found.length > 0) ?? ['nobody', []];
@@ -109,10 +103,10 @@ function primaryOf(
 
 /**
  * The primaries that dumps name. A dump of a database that was made after the incident start does not count. None counts if one is seen to be out
- * of date: it lacks a member, a person had to choose the volume of its primary, or that volume is from a snapshot.
+ * of date: it lacks a member, or a person had to choose the volume of its primary. In a switchover, a dump names two.
  */
 function dumpedPrimaries(
-  { name, operator, adoption, claims, members, copies = [] }: Omit<Adopted, 'by'>,
+  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
   { all, databases, impactAt }: Known,
 ): string[] {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
@@ -121,23 +115,18 @@ function dumpedPrimaries(
     .filter(({ metadata }) => !isMadeAfter(metadata.creationTimestamp, impactAt));
   const named = [
     ...primariesIn(own, adoption),
-    ...exported.flatMap((one) => textAt(one, 'status', 'currentPrimary') ?? []),
+    ...exported.flatMap((one) =>
+      ['currentPrimary', 'targetPrimary'].flatMap((field) => textAt(one, 'status', field) || []),
+    ),
   ];
   const dumped = [
     ...own.flatMap((one) => (one.madeAt === undefined ? [] : one.name)),
     ...exported.flatMap((one) => textsAt(one, 'status', 'instanceNames')),
   ];
   const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
-  const isBehind = named.some((one) => copies.includes(one));
-  const isDoubted = isBehind || own.some((one) => one.chosen !== undefined && named.includes(one.name));
+  const isDoubted = own.some((one) => one.chosen !== undefined && named.includes(one.name));
   // a primary without a volume has a question of its own
   return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
-}
-
-/** Its volume was filled from a snapshot or a backup after the incident start. */
-function isCopy({ own, live }: Match, impactAt: string | undefined): boolean {
-  const source = own?.cloud?.snapshotId ?? live?.dataSource ?? live?.restoredBy;
-  return source !== undefined && isMadeAfter(own?.cloud?.createTime ?? own?.pv.createdAt, impactAt);
 }
 
 const BY_SNAPSHOTS = 'its snapshots';
@@ -157,7 +146,7 @@ function copiedLast(
 /** A schedule takes the snapshots of all members within this many milliseconds. */
 const ONE_ROUND = 3_600_000;
 
-/** For `Known.copied`. */
+/** By claim: the time of its last snapshot before the incident start. Snapshots that drctl took do not count. */
 export function lastCopies(snapshots: readonly CloudSnapshot[], impactAt: string | undefined): Map<string, string> {
   const before = snapshots.filter(
     ({ startTime, tags }) => tags[STEP_TAG] === undefined && !isMadeAfter(startTime, impactAt),
@@ -329,23 +318,8 @@ function saying(by: string): string {
 }
 
 /** The primary may be a member of which no volume was found. Then each of the others may lack the newest data. */
-function questionOf(
-  namespace: string,
-  { name, members, absent, by, copies = [] }: Adopted,
-): { because: string; next: string[] } {
+function questionOf(namespace: string, { name, members, absent, by }: Adopted): { because: string; next: string[] } {
   const database = `${namespace}/${name}`;
-  const kept = members.filter((one) => !copies.includes(one));
-  if (absent === undefined && copies.length > 0)
-    return {
-      because: `which member of database ${database} is to be its primary? The data of ${copies.join(' and ')} is from a snapshot or a backup. The others lose what the primary does not have`,
-      next: [
-        ...(kept.length === 0
-          ? [`take the member with the newest data. To compare the times, ${snapshotsOf(namespace)}`]
-          : []),
-        ...kept.map((member) => `${member} still has its disk: --choose ${database}=${member}`),
-        ...copies.map((member) => `to go back to the restored data of ${member}: --choose ${database}=${member}`),
-      ],
-    };
   if (absent === undefined)
     return {
       because: `which member of database ${database} was its primary? Its operator would take the last one, which may lack the newest data`,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { counted } from '../../model/counted.ts';
 import { choicesIn } from '../../inventory/choices.ts';
+import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
 import { snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
@@ -36,6 +37,7 @@ import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { earlierNames, type Moved, withEarlierVolumes } from './moved-claims.ts';
 import { blockedByEmptyDatabase } from './empty-databases.ts';
 import {
+  type Adopted,
   adoptedOf,
   askPrimary,
   changedPrimaries,
@@ -46,6 +48,7 @@ import {
   tooLate,
   withRoles,
 } from './primaries.ts';
+import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
@@ -101,6 +104,8 @@ interface Seen {
   readonly snapshots: readonly CloudSnapshot[];
   /** Of volumes of the namespace's claims, where one of these was in no use before the disaster. */
   readonly copies: readonly CloudSnapshot[];
+  /** Absent where only some claims were looked at. */
+  readonly origins?: Origins;
 }
 
 /**
@@ -196,6 +201,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
       matches.some((match) => isIdle(match, situation) || match.candidates.length === 0)
         ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation)).map(({ snapshot }) => snapshot)
         : [],
+    ...(!only && { origins: await originsOf(matches, world.cloud, situation.impactAt) }),
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),
   };
 }
@@ -234,19 +240,36 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (late) return late;
   const contested = all.filter((match) => guardsOf(match).some((guard) => !isOverridden(guard, situation)));
   if (contested.length > 0) return blocked(withUsers(contested, workloads), seen, situation, all);
+  const ages = mixedAges(given.namespace, { ...seen, matches: all, adopted }, situation);
   const unclear =
     blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
     askPrimary(given.namespace, all, adopted, seen.running) ??
+    ages.blocked ??
     otherPrimary(given.namespace, all, adopted, seen.running);
-  if (unclear) return unclear;
+  return unclear ?? planClaims(given, { ...seen, workloads }, { all, adopted, ages }, situation);
+}
+
+interface Judged {
+  readonly all: readonly Match[];
+  readonly adopted: readonly Adopted[];
+  readonly ages: AgeVerdict;
+}
+
+/** Nothing stands in the way any more. */
+function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, situation: Situation): Planned {
+  const { workloads } = seen;
   // a person has given up those that have no volume
   const matches = withRoles(all, adopted).filter(({ own }) => own);
   const without = new Set(all.flatMap(({ claim, own }) => (own ? [] : claim.name)));
   const left = seen.all.flatMap(({ name }) => (without.has(name) ? [] : name));
-  const items = itemsOf(matches, { ...seen, order: left, workloads }, situation, given.members);
+  const items = itemsOf(matches, { ...seen, order: left }, situation, given.members);
   const unnamed = isWhole(given) ? unnamedText(given.namespace, seen, situation) : undefined;
-  const lost = [givenUpText(all).lost ?? [], changedPrimaries(all.filter(isOnOwnVolume), adopted, situation)].flat();
+  const lost = [
+    givenUpText(all).lost ?? [],
+    changedPrimaries(all.filter(isOnOwnVolume), adopted, situation),
+    ages.warnings,
+  ].flat();
   const gone = lost.length > 0 && { lost: lost.join('. ') };
   if (matches.length === 0)
     return { effect: 'satisfied', because: `a person has given up ${counted(all.length, 'claim')}`, ...gone };
@@ -262,6 +285,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     };
   const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));
   const minds = [
+    ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
     ...seen.databases.flatMap((one) => [emptyMembersText(one, left, seen.manifests), madeEarlyText(one, renewed)]),

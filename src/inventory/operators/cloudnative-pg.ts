@@ -19,6 +19,8 @@ export const cloudNativePg: Operator = {
   storageOf,
   mayArchive: ({ spec }) =>
     fieldOf(spec, 'backup', 'barmanObjectStore') !== undefined || listAt(spec, 'plugins').length > 0,
+  harmOfOlder: (_, [older, newer]) =>
+    memberOf(older) === memberOf(newer) ? 'Both are of one member, whose data would not fit together' : undefined,
   // its `affinity` holds `nodeSelector` beside `nodeAffinity`
   placementOf: (cluster) => ({
     nodeSelector: fieldOf(cluster, 'spec', 'affinity', 'nodeSelector'),
@@ -28,10 +30,14 @@ export const cloudNativePg: Operator = {
     database: 'cnpg.io/cluster',
     role: ['role', 'cnpg.io/instanceRole'],
     count: 'instances',
-    memberOf: (claim) => claim.replace(/(-\d+)-(?:wal|tbs-.+)$/, '$1'),
+    memberOf,
     claimsOf,
   },
 };
+
+function memberOf(claim: string): string {
+  return claim.replace(/(-\d+)-(?:wal|tbs-.+)$/, '$1');
+}
 
 function marksOf(cluster: KubeObject, claim: string): ClaimMarks | undefined {
   const { name } = cluster.metadata;

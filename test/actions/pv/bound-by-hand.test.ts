@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
-import { guardLabel } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import {
   ec2Snapshot,
@@ -82,11 +81,14 @@ it.each([
   expect(JSON.stringify(found).includes('vol-1')).toBe(doubts);
 });
 
-it('a raw disk is not taken for a filesystem, also where a person has chosen it', async () => {
-  const world = withDump({ name: 'earlier', volumeMode: 'Block' });
-  const planned = await planIn(pvRebind, { ...INPUT, manifests: '/m', choose: { 'data-db-0': 'pv-0' } }, world, told);
-  expect(blockedBecause(planned)).toContain('would FORMAT it');
-});
+it.each(['shop/data-db-0', undefined])(
+  'a chosen raw disk, dumped with claim %s, is not taken for a filesystem',
+  async (owner) => {
+    const world = withDump({ name: 'earlier', volumeMode: 'Block', claim: owner });
+    const planned = await planIn(pvRebind, { ...INPUT, manifests: '/m', choose: { 'data-db-0': 'pv-0' } }, world, told);
+    expect(blockedBecause(planned)).toContain('would FORMAT it');
+  },
+);
 
 it('the manifest of a volume names another server', async () => {
   const on = (server: string): KubeObject => {
@@ -104,93 +106,12 @@ it('the manifest of a volume names another server', async () => {
   expect(blockedBecause(planned)).toContain('is on server=old, and its manifest says server=new');
 });
 
-it.each([
-  ['acid.zalan.do/v1 postgresql', 'pgdata-db', ebsRestore, 'can become the leader'],
-  ['postgresql.cnpg.io/v1 Cluster', 'db', pvRebind, 'db-1 still has its disk'],
-])(
-  'a colleague has restored the first member of a %s, and the other one has its disk',
-  async (type, stem, step, says) => {
-    const [apiVersion, kind] = type.split(' ');
-    const database = {
-      apiVersion,
-      kind,
-      metadata: { name: 'db' },
-      spec: { numberOfInstances: 2 },
-      status: { currentPrimary: 'db-0' },
-    };
-    const pvs = [0, 1].map((at) => pvObject({ name: `pv-${at}`, handle: `vol-${at}`, claim: `shop/${stem}-${at}` }));
-    const first = ec2VolumeFor('vol-0', `${stem}-0`);
-    const world = {
-      objects: [namespaceObject(), nodeObject(), ...pvs],
-      volumes: [{ ...first, snapshotId: 'snap-0', createTime: AFTER }, ec2VolumeFor('vol-1', `${stem}-1`)],
-      snapshots: [ec2Snapshot('snap-0', 'vol-gone', { tags: first.tags, startTime: BEFORE })],
-      files: [{ path: '/m/db.json', text: JSON.stringify(database) }],
-    };
-    for (const choices of [{}, { [`shop/${stem}-0`]: 'vol-0' }])
-      expect(
-        blockedBecause(await planIn(step, { namespace: 'shop', manifests: '/m' }, world, { ...told, choices })),
-      ).toContain(says);
-  },
-);
-
-it.each(['choices', 'manifests'])(
-  'only %s name the restored disk of one member, and the old one of the other',
-  async (by) => {
-    const database = {
-      apiVersion: 'acid.zalan.do/v1',
-      kind: 'postgresql',
-      metadata: { name: 'db' },
-      spec: { numberOfInstances: 2 },
-    };
-    const pvs = [0, 1].map((at) =>
-      volume(BEFORE, { name: `pv-${at}`, handle: `vol-${at}`, claim: `shop/pgdata-db-${at}` }),
-    );
-    const world = {
-      objects: [namespaceObject(), nodeObject()],
-      volumes: [ec2Volume('vol-0', { snapshotId: 'snap-0', createTime: AFTER }), ec2Volume('vol-1')],
-      snapshots: [ec2Snapshot('snap-0', 'vol-gone', { tags: ec2VolumeFor('', 'pgdata-db-0').tags, startTime: BEFORE })],
-      files: [
-        {
-          path: '/m/db.json',
-          text: JSON.stringify({ kind: 'List', items: [database, ...(by === 'manifests' ? pvs : [])] }),
-        },
-      ],
-    };
-    const choices = by === 'choices' ? { 'shop/pgdata-db-0': 'vol-0', 'shop/pgdata-db-1': 'vol-1' } : {};
-    const planned = await planIn(ebsRestore, { namespace: 'shop', manifests: '/m' }, world, { ...told, choices });
-    expect(blockedBecause(planned)).toContain('can become the leader');
-  },
-);
-
-it('a copy of the disk of one member has newer data than the old snapshot of the other', async () => {
-  const database = {
-    apiVersion: 'acid.zalan.do/v1',
-    kind: 'postgresql',
-    metadata: { name: 'db' },
-    spec: { numberOfInstances: 2 },
-  };
+it('a chosen disk from the snapshot of another claim is told as a possible loss', async () => {
   const world = {
     objects: [namespaceObject(), nodeObject()],
-    volumes: [0, 1].map((at) => ec2Volume(`vol-${at}`, { snapshotId: `snap-${at}`, createTime: AFTER })),
-    snapshots: [
-      ec2Snapshot('snap-0', 'vol-gone', { tags: ec2VolumeFor('', 'pgdata-db-0').tags, startTime: BEFORE }),
-      ec2Snapshot('snap-1', 'vol-moved', { tags: ec2VolumeFor('', 'earlier').tags, startTime: AFTER }),
-    ],
-    files: [{ path: '/m/db.json', text: JSON.stringify(database) }],
+    volumes: [ec2Volume('vol-1', { snapshotId: 'snap-1', createTime: AFTER })],
+    snapshots: [ec2Snapshot('snap-1', 'vol-moved', { tags: ec2VolumeFor('', 'earlier').tags, startTime: AFTER })],
   };
-  const input = { namespace: 'shop', manifests: '/m', choose: { 'pgdata-db-1': 'vol-1' } };
-  expect(blockedBecause(await planIn(ebsRestore, input, world, told))).toContain('can become the leader');
-
-  const both = { ...told, choices: { 'shop/pgdata-db-0': 'vol-0' } };
-  const stopped = await planIn(ebsRestore, input, world, both);
-  const guards = stopped.effect === 'blocked' ? (stopped.guards ?? []) : [];
-  // only a lasting stop opens the step again where the choice comes with a resume
-  expect(stopped).toMatchObject({ lasting: true, guards: [{ name: 'older-data' }] });
-  const overrides = guards.map((one) => ({ guard: guardLabel(one), evidence: one.evidence }));
-  expect(await planIn(ebsRestore, input, world, { ...both, overrides })).toMatchObject({
-    effect: 'satisfied',
-    lost: expect.stringMatching(
-      /written to 2 claims.*can become the leader.*has the tags of claim shop\/earlier/,
-    ) as string,
-  });
+  const planned = await planIn(ebsRestore, { ...INPUT, choose: { 'data-db-0': 'vol-1' } }, world, told);
+  expect(planned.lost).toContain('has the tags of claim shop/earlier');
 });

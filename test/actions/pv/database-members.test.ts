@@ -68,96 +68,18 @@ it('a member of Crunchy needs the volume of its log', async () => {
   expect(blockedBecause(planned)).toContain('db-a-wxyz-pgwal');
 });
 
-describe('one member has its disk, and another one only a snapshot', () => {
-  const zalando = resource(ZALANDO, 'db', { numberOfInstances: 2 });
-  const crunchy = resource(CRUNCHY, 'db', { instances: [{ name: 'a' }] });
+const impactAt = '2026-11-20T10:00:00Z';
 
-  it.each([
-    [zalando, 'pgdata-db-1', 'pgdata-db-0', {}, 'blocked'],
-    [zalando, 'pgdata-db-1', 'pgdata-db-0', { 'shop/pgdata-db-0': 'snap-pgdata-db-0' }, 'changes'],
-    [zalando, 'pgdata-db-0', 'pgdata-db-1', {}, 'changes'],
-    [crunchy, 'db-a-aaaa-pgdata', 'db-a-zzzz-pgdata', {}, 'blocked'],
-    [crunchy, 'db-a-aaaa-pgdata', 'db-repo1', {}, 'changes'],
-  ])(
-    '%#: the older data must not start first, unless a person says so',
-    async (database, left, copied, choices, effect) => {
-      const situation = { impactAt: '2026-11-20T10:00:00Z', choices };
-      expect(await planIn(ebsRestore, INPUT, world([database], [left], [copied]), situation)).toMatchObject({ effect });
-    },
-  );
+it.each([
+  [{ backup: { barmanObjectStore: {} } }, true],
+  [{ plugins: [{ isWALArchiver: true }] }, true],
+  [{}, false],
+])('tells of the WAL archive of a Cluster with %j: %s', async (spec, tells) => {
+  const planned = await planIn(ebsRestore, INPUT, world([resource(CNPG, 'db', spec)], [], ['db-1']), { impactAt });
+  expect('lost' in planned && planned.lost?.includes('WAL archive')).toBe(tells);
 });
 
-describe('a snapshot beside a newer disk', () => {
-  const impactAt = '2026-11-20T10:00:00Z';
-  const storage = { type: 'persistent-claim' };
-  const KAFKA = 'kafka.strimzi.io/v1 Kafka';
-  const pool = (name: string): JsonObject => ({
-    ...resource(`${KAFKA}NodePool`, name, { roles: [name], storage }),
-    metadata: { name, labels: { 'strimzi.io/cluster': 'db' } },
-  });
-  const kraft = [resource(KAFKA, 'db'), pool('controller'), pool('broker')];
-  const zooKeeper = [resource(KAFKA, 'db', { zookeeper: { replicas: 1, storage } })];
-  const crunchy = [
-    resource(CRUNCHY, 'db', {
-      instances: [{ name: 'a', walVolumeClaimSpec: {}, tablespaceVolumes: [{ name: 'big' }] }],
-    }),
-  ];
-  const elastic = [
-    resource('elasticsearch.k8s.elastic.co/v1 Elasticsearch', 'db', { nodeSets: [{ name: 'a', count: 2 }] }),
-  ];
-
-  it.each([
-    ['db-a-aaaa-big-tablespace', 'db-a-aaaa-pgdata', crunchy],
-    ['db-a-aaaa-pgdata', 'db-a-aaaa-pgwal', crunchy],
-    ['data-db-controller-0', 'data-db-broker-1', kraft],
-    ['data-db-zookeeper-0', 'data-db-kafka-0', zooKeeper],
-    ['elasticsearch-data-db-es-a-0', 'elasticsearch-data-db-es-a-1', elastic],
-  ])('%s beside %s waits for a person', async (copied, left, manifests) => {
-    const plan = (choices = {}) => planIn(ebsRestore, INPUT, world(manifests, [left], [copied]), { impactAt, choices });
-    expect(blockedBecause(await plan())).toContain(`${left} still has its disk`);
-    expect(await plan({ [`shop/${copied}`]: `snap-${copied}` })).toMatchObject({
-      effect: 'changes',
-      because: expect.stringContaining(`${left} still has its disk`) as string,
-    });
-  });
-
-  it('counts a volume of another driver', async () => {
-    const still = world(elastic, [], ['elasticsearch-data-db-es-a-0']);
-    still.objects.push(pvObject({ name: 'efs', handle: 'fs-1', claim: 'shop/elasticsearch-data-db-es-a-1' }));
-    expect(blockedBecause(await planIn(ebsRestore, INPUT, still, { impactAt }))).toContain('lose data silently');
-  });
-
-  it.each([
-    ['pgdata-db-0', 'pgdata-db-1'],
-    ['pgdata-db-1', 'pgdata-db-0'],
-  ])('does not call %s newer if it was Released before the snapshot', async (left, copied) => {
-    const still = world([resource(ZALANDO, 'db', { numberOfInstances: 2 })], [left], [copied]);
-    const status = { phase: 'Released', lastPhaseTransitionTime: '2026-11-19T00:00:00Z' };
-    const objects = still.objects.map((one) => (one.kind === 'PersistentVolume' ? { ...one, status } : one));
-    expect(blockedBecause(await planIn(ebsRestore, INPUT, { ...still, objects }, { impactAt }))).toContain(
-      'BEFORE the snapshot',
-    );
-  });
-
-  it.each([
-    [{ backup: { barmanObjectStore: {} } }, true],
-    [{ plugins: [{ isWALArchiver: true }] }, true],
-    [{}, false],
-  ])('tells of the WAL archive of a Cluster with %j: %s', async (spec, tells) => {
-    const planned = await planIn(ebsRestore, INPUT, world([resource(CNPG, 'db', spec)], [], ['db-1']), { impactAt });
-    expect('lost' in planned && planned.lost?.includes('WAL archive')).toBe(tells);
-  });
-
-  const volumeClaimTemplates = ['data', 'log'].map((name) => ({ metadata: { name } }));
-  const set = [resource('apps/v1 StatefulSet', 'db', { replicas: 2, volumeClaimTemplates })];
-
-  it.each([
-    ['log-db-0', 'data-db-0', true, set],
-    ['log-db-1', 'data-db-0', false, set],
-    ['data-db-broker-1', 'data-db-controller-0', false, kraft],
-  ])('%s beside %s is restored, with a warning: %s', async (copied, left, warns, manifests) => {
-    const planned = await planIn(ebsRestore, INPUT, world(manifests, [left], [copied]), { impactAt });
-    expect(planned.effect).toBe('changes');
-    expect(JSON.stringify(planned).includes('different moments')).toBe(warns);
-  });
+it('the plan of ebs/restore warns of the stop that pv/rebind may make', async () => {
+  const still = world([resource(ZALANDO, 'db', { numberOfInstances: 2 })], ['pgdata-db-1'], ['pgdata-db-0']);
+  expect((await planIn(ebsRestore, INPUT, still, { impactAt })).mind).toContain('pv/rebind will stop if');
 });

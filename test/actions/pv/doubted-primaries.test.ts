@@ -22,14 +22,14 @@ function claims(primary: string, createdAt: string): KubeObject[] {
   });
 }
 
-function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], choices = {}, disk = {}) {
+function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], choices = {}) {
   const bound = live.length > 0 && { phase: 'Bound', uid: 'new-uid' };
   const pvs = MEMBERS.map((name) =>
     pvObject({ name: `pv-${name}`, handle: `vol-${name}`, claim: `shop/${name}`, ...bound }),
   );
   const still = {
     objects: [namespaceObject(), nodeObject(), ...pvs, ...live],
-    volumes: MEMBERS.map((name) => ({ ...ec2VolumeFor(`vol-${name}`, name), ...disk })),
+    volumes: MEMBERS.map((name) => ec2VolumeFor(`vol-${name}`, name)),
     files: [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items: manifests }) }],
   };
   return planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, still, { impactAt: SINCE, choices });
@@ -37,6 +37,7 @@ function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], cho
 
 it.each([
   ['the dumped Cluster was made after the incident start', [cluster(AFTER, { currentPrimary: 'db-1' })], [], {}],
+  ['a switchover was under way', [cluster(BEFORE, { currentPrimary: 'db-1', targetPrimary: 'db-2' })], [], {}],
   ['the dumped claims were', [cluster(), ...claims('db-1', AFTER)], [], {}],
   ['the dump of the claims lacks a member', [cluster(), ...claims('db-1', BEFORE).slice(0, 1)], [], {}],
   ['that of the Cluster does', [cluster(BEFORE, { currentPrimary: 'db-1', instanceNames: ['db-1'] })], [], {}],
@@ -73,14 +74,4 @@ it.each([
   const planned = await plan([cluster(BEFORE, { currentPrimary: 'db-2' })], [...claims(primary, AFTER), running]);
   expect(planned.effect).toBe('satisfied');
   expect(JSON.stringify(planned).includes('What only db-2 had may be lost')).toBe(isLost);
-});
-
-it('asks for the member with the newest data where all are from snapshots', async () => {
-  const planned = await plan(
-    [cluster(BEFORE, { currentPrimary: 'db-1' })],
-    [],
-    {},
-    { snapshotId: 'snap-0', createTime: AFTER },
-  );
-  expect(blockedBecause(planned)).toContain('take the member with the newest data');
 });

@@ -1,0 +1,204 @@
+import { type DataAge, dataAgeOf, mayBeOlder, type Origins } from '../../inventory/data-age.ts';
+import { listAt, textAt } from '../../inventory/fields.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
+import type { Match } from '../../inventory/match.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { LEFT_OUT, siblingsOf } from '../../inventory/operators/members.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { digestOf } from '../../model/digest.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+import type { Adopted } from './primaries.ts';
+import { isBoundByHand } from './rebind-changes.ts';
+import { isOnOwnVolume } from './rebind-item.ts';
+
+interface Seen {
+  readonly matches: readonly Match[];
+  readonly manifests: readonly KubeObject[];
+  readonly survey: Pick<Survey, 'volumes'>;
+  readonly adopted: readonly Adopted[];
+  /** Names of those of `adopted` that are there. */
+  readonly running: readonly string[];
+  /** Absent where only some claims were looked at: nothing is compared then. */
+  readonly origins?: Origins;
+}
+
+export interface AgeVerdict {
+  readonly blocked?: Planned;
+  /** Possible losses that do not stop the step, or that a person has accepted. Sentences without a last full stop. */
+  readonly warnings: readonly string[];
+}
+
+interface Conflict {
+  readonly because: string;
+  readonly next: readonly string[];
+}
+
+/** Snapshots of one schedule start a little apart. So many ms between two of them are no reason to stop. */
+const SLACK = 300_000;
+
+/**
+ * Older data on one claim can destroy the newer data of its database. This is the only place that compares them. It judges the volumes that
+ * the claims really get, and so it does not matter who made or chose these, or when.
+ */
+export function mixedAges(namespace: string, seen: Seen, situation: Situation): AgeVerdict {
+  const warnings: string[] = [];
+  const known = seen.origins && { ...seen.origins, volumes: seen.survey.volumes, impactAt: situation.impactAt };
+  const members = seen.matches.filter(({ live }) => live?.labels[LEFT_OUT] !== 'true');
+  const ages = known ? members.flatMap((one) => dataAgeOf(one, known) ?? []) : [];
+  if (ages.every(({ earliest }) => earliest === Infinity)) return { warnings };
+  const here = seen.manifests.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
+  for (const database of here.filter(operatorOf)) {
+    const { name } = database.metadata;
+    const own = ages.filter(({ claim }) => operatorOf(database)?.marksOf(database, claim));
+    const { primary } = seen.adopted.find((one) => one.name === name) ?? {};
+    const conflicts = [
+      olderLeader(namespace, database, own, primary) ?? [],
+      olderPart(namespace, database, own, here) ?? [],
+    ].flat();
+    const because = conflicts.map((one) => one.because).join('. ');
+    const guard = guardOf(`${namespace}/${name}`, own, primary);
+    if (conflicts.length > 0 && !isOverridden(guard, situation) && !isDecided(database, seen, situation)) {
+      const next = conflicts.flatMap((one) => one.next);
+      const rows = own.map(({ claim, text }) => [claim, text]);
+      const evidence = [{ title: `The data of ${guard.object}`, columns: ['claim', 'age'], rows }];
+      return { warnings, blocked: { effect: 'blocked', because, next, evidence, guards: [guard], lasting: true } };
+    }
+    warnings.push(...(conflicts.length > 0 ? [because] : databaseWarning(database, own, here)));
+  }
+  return { warnings: [...new Set([...warnings, ...setWarnings(here, ages)])] };
+}
+
+/** The operator has taken its primary, or this step has bound the claims, and so somebody was asked before. */
+function isDecided(database: KubeObject, { matches, running }: Seen, situation: Situation): boolean {
+  const { adoption, marksOf } = operatorOf(database) ?? {};
+  if (adoption) return running.includes(database.metadata.name);
+  return matches
+    .filter(({ claim, own }) => own && marksOf?.(database, claim.name))
+    .every(
+      (one) =>
+        isOnOwnVolume(one) &&
+        isMadeAfter(one.live?.createdAt, situation.impactAt) &&
+        !isBoundByHand(one.live, situation),
+    );
+}
+
+function guardOf(object: string, own: readonly DataAge[], primary = ''): Guard {
+  const evidence = digestOf([primary, ...own.map(({ claim, volume }) => `${claim}=${volume}`).toSorted()]);
+  return { name: 'older-data', object, evidence, overridable: true, means: 'To go on with the older data' };
+}
+
+/** One of `some` that may be older than one of `others`, and the newest of those. */
+function olderPair(
+  some: readonly DataAge[],
+  others: readonly DataAge[],
+  slack: number,
+): [DataAge, DataAge] | undefined {
+  const newest = others.toSorted((a, b) => b.latest - a.latest || b.earliest - a.earliest || 0);
+  for (const older of some) {
+    const newer = newest.find(({ source }) => source !== older.source);
+    if (newer && mayBeOlder(older, newer, slack)) return [older, newer];
+  }
+  return undefined;
+}
+
+function factsOf([older, newer]: readonly [DataAge, DataAge]): string {
+  return `Claim ${older.claim} ${older.text}, and ${newer.claim} ${newer.text}`;
+}
+
+/**
+ * Replicas follow their leader, and `pg_rewind` takes from them what it does not have (patroni#2175). Patroni's record of the leader goes with
+ * the database, so the member that starts first can become the leader.
+ */
+function olderLeader(
+  namespace: string,
+  database: KubeObject,
+  own: readonly DataAge[],
+  primary: string | undefined,
+): Conflict | undefined {
+  const { adoption, turnOf } = operatorOf(database) ?? {};
+  const { name } = database.metadata;
+  const turn = ({ claim }: DataAge): number => turnOf?.(database, claim) ?? Infinity;
+  const all = own.filter((one) => (adoption ? adoption.memberOf(one.claim) === one.claim : turn(one) < Infinity));
+  const first = Math.min(...all.map(turn));
+  const leaders = all.filter((one) => (adoption ? one.claim === primary : turn(one) === first));
+  const pair = olderPair(leaders, all, SLACK);
+  if (!pair) return undefined;
+  const [older, newer] = pair;
+  const leads = adoption ? 'is named as the primary' : 'can become the leader';
+  return {
+    because: `${factsOf(pair)}. ${older.claim} ${leads} of ${database.kind} ${namespace}/${name}. The other members lose what it does not have`,
+    next: adoption
+      ? [`to make ${newer.claim} the primary: --choose ${namespace}/${name}=${newer.claim}`]
+      : copyLines(namespace, pair),
+  };
+}
+
+function copyLines(namespace: string, [older, newer]: readonly [DataAge, DataAge]): string[] {
+  const choose = `--choose ${namespace}/${older.claim}=`;
+  const to = `to give ${older.claim} the data of ${newer.claim}`;
+  if (newer.source.startsWith('snap-') && newer.latest < Infinity) return [`${to}: ${choose}${newer.source}`];
+  const disk = ec2VolumeIdOf(newer.volume);
+  return disk === undefined
+    ? [`${to}, copy that volume in your storage system. Then name the PersistentVolume of the copy: ${choose}PV`]
+    : [
+        `${to}, copy that disk: aws ec2 create-snapshot --volume-id ${disk}`,
+        `then name the new snapshot: ${choose}SNAPSHOT`,
+      ];
+}
+
+/** Older data that does harm without leading: the log of a member, or the controller of a Kafka. */
+function olderPart(
+  namespace: string,
+  database: KubeObject,
+  own: readonly DataAge[],
+  manifests: readonly KubeObject[],
+): Conflict | undefined {
+  const { harmOfOlder } = operatorOf(database) ?? {};
+  for (const older of own)
+    for (const newer of own.filter((one) => mayBeOlder(older, one, SLACK))) {
+      const harm = harmOfOlder?.(database, [older.claim, newer.claim], manifests);
+      if (harm === undefined) continue;
+      const next = [
+        `look for newer data of ${older.claim}: drctl volumes --namespace ${namespace}`,
+        `or give the claims snapshots of one time: --choose ${namespace}/CLAIM=SNAPSHOT`,
+      ];
+      return { because: `${factsOf([older, newer])}. ${harm}`, next };
+    }
+  return undefined;
+}
+
+function databaseWarning(database: KubeObject, own: readonly DataAge[], manifests: readonly KubeObject[]): string[] {
+  const { adoption, turnOf } = operatorOf(database) ?? {};
+  const parts = own.map((one) => {
+    const siblings = siblingsOf(database, one.claim, manifests);
+    return own.filter((other) => other === one || siblings.includes(other.claim));
+  });
+  // a replica of PostgreSQL with older data does no harm
+  return warningOf(parts, (adoption ?? turnOf) ? [] : own);
+}
+
+/** drctl does not know whether the members of a plain StatefulSet copy from each other. */
+function setWarnings(manifests: readonly KubeObject[], ages: readonly DataAge[]): string[] {
+  const byStem = Map.groupBy(ages, ({ claim }) => claim.replace(/\d+$/, ''));
+  const all = manifests.flatMap((set) => {
+    const own = listAt(set, 'spec', 'volumeClaimTemplates').flatMap(
+      (one) => byStem.get(`${textAt(one, 'metadata', 'name') ?? ''}-${set.metadata.name}-`) ?? [],
+    );
+    return warningOf([...Map.groupBy(own, ({ claim }) => claim.split('-').at(-1)).values()], own);
+  });
+  return all.length > SHOWN ? [...all.slice(0, SHOWN), `More StatefulSets like these: ${all.length - SHOWN}`] : all;
+}
+
+const SHOWN = 3;
+
+/** `parts` has the claims of each member, and `all` those of all members. */
+function warningOf(parts: readonly (readonly DataAge[])[], all: readonly DataAge[]): string[] {
+  const within = parts.map((some) => olderPair(some, some, 0)).find((pair) => pair !== undefined);
+  if (within) return [`${factsOf(within)}. One member uses both, and data of different moments may not fit together`];
+  const between = olderPair(all, all, SLACK);
+  return between
+    ? [`${factsOf(between)}. If the other members follow the one with the older data, they lose what is newer`]
+    : [];
+}

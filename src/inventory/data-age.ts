@@ -1,0 +1,136 @@
+import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
+import type { OwnVolume } from './candidate.ts';
+import { DISK_MADE_TAG } from './copies.ts';
+import { laterUses } from './dumped-uses.ts';
+import { isMadeAfter, isReleasedSince } from './lately.ts';
+import type { Match } from './match.ts';
+import { isProvisioned } from './new-volumes.ts';
+import type { PvFacts } from './persistent-volume.ts';
+
+/** When the data on the volume of a claim was last written, as far as anything tells. It does not matter who made the volume. */
+export interface DataAge {
+  readonly claim: string;
+  /** The handle of its volume, or the name of the PersistentVolume. */
+  readonly volume: string;
+  /** Bounds of that time, in ms since 1970. Infinity: the data is complete up to the disaster. */
+  readonly earliest: number;
+  readonly latest: number;
+  /** The disk, snapshot or backup that the data is from. Two volumes with one source have the same age. */
+  readonly source: string;
+  /** What follows the name of the claim in a sentence: `still has its disk`. */
+  readonly text: string;
+}
+
+/** By id: the snapshots from which disks were made since the incident start, and the disks that they were taken of. */
+export interface Origins {
+  readonly snapshots: ReadonlyMap<string, CloudSnapshot>;
+  readonly disks: ReadonlyMap<string, CloudVolume>;
+}
+
+interface Known extends Origins {
+  readonly volumes: readonly PvFacts[];
+  readonly impactAt: string | undefined;
+}
+
+type Age = Omit<DataAge, 'claim' | 'volume'>;
+
+const COMPLETE = { earliest: Infinity, latest: Infinity };
+const UNKNOWN = { earliest: -Infinity, latest: Infinity };
+const EMPTY = { earliest: -Infinity, latest: -Infinity };
+
+/** Makes no call where no disk was restored. */
+export async function originsOf(
+  matches: readonly Match[],
+  cloud: Pick<CloudReader, 'snapshots' | 'volumes'>,
+  impactAt: string | undefined,
+): Promise<Origins> {
+  const ids = matches.flatMap(
+    ({ own }) => (isMadeAfter(own?.cloud?.createTime, impactAt) && own?.cloud?.snapshotId) || [],
+  );
+  const snapshots = ids.length === 0 ? [] : await cloud.snapshots({ ids: [...new Set(ids)] });
+  const late = snapshots.flatMap((one) => (!one.isCopied && isMadeAfter(one.startTime, impactAt) ? one.volumeId : []));
+  const disks = late.length === 0 ? [] : await cloud.volumes({ ids: [...new Set(late)] });
+  return {
+    snapshots: new Map(snapshots.map((one) => [one.id, one])),
+    disks: new Map(disks.map((one) => [one.id, one])),
+  };
+}
+
+/** Whether `one` may lack more than `slack` ms of what `other` has. */
+export function mayBeOlder(one: DataAge, other: DataAge, slack: number): boolean {
+  return one.source !== other.source && one.earliest + slack < other.latest;
+}
+
+/** Undefined where the claim has no volume. */
+export function dataAgeOf(match: Match, known: Known): DataAge | undefined {
+  const { claim, own } = match;
+  if (!own) return undefined;
+  const isNew = own.cloud
+    ? isMadeAfter(own.cloud.createTime, known.impactAt)
+    : isMadeAfter(own.pv.createdAt, known.impactAt) && !isDumped(own, match);
+  return {
+    claim: claim.name,
+    volume: own.pv.handle ?? own.pv.name,
+    ...(isNew ? ofNewVolume(own, match, known) : ofOldVolume(own, match, known)),
+  };
+}
+
+/** A dump from before the incident start has this disk. */
+function isDumped({ pv }: OwnVolume, { claim }: Match): boolean {
+  return (pv.handle === undefined ? claim.uses?.byVolume.has(pv.name) : claim.uses?.byHandle.has(pv.handle)) === true;
+}
+
+function ofOldVolume(own: OwnVolume, { claim, candidates }: Match, { impactAt }: Known): Age {
+  const { pv, cloud } = own;
+  const source = pv.handle ?? pv.name;
+  if (impactAt !== undefined && pv.phase === 'Released' && !isReleasedSince(pv, { since: impactAt, now: 0 }))
+    return { ...UNKNOWN, source, text: `has a disk that lost its claim at ${secondOf(pv.phaseSince)}` };
+  const name = `${claim.namespace}/${claim.name}`;
+  const isReplaced =
+    (claim.uses && laterUses(name, own, claim.uses, impactAt).some((one) => one.claim === name)) ||
+    candidates.some(
+      ({ cloud: { createTime } = {} }) =>
+        isMadeAfter(createTime, cloud?.createTime) && !isMadeAfter(createTime, impactAt),
+    );
+  return isReplaced
+    ? { ...UNKNOWN, source, text: 'has a disk that may not be its last one' }
+    : { ...COMPLETE, source, text: 'still has its disk' };
+}
+
+function ofNewVolume({ pv, cloud }: OwnVolume, { live }: Match, known: Known): Age {
+  const made = live?.volumeName === pv.name ? live : undefined;
+  const backup = pv.restoredFrom ?? made?.restoredFrom;
+  const snapshot = known.snapshots.get(cloud?.snapshotId ?? '');
+  if (snapshot) return ofSnapshot(snapshot, known);
+  if (backup !== undefined) return { ...UNKNOWN, source: `backup ${backup}`, text: `is from backup ${backup}` };
+  const from = cloud?.snapshotId ?? made?.dataSource;
+  if (from !== undefined) return { ...UNKNOWN, source: from, text: `is from ${from}, whose time drctl cannot see` };
+  const source = pv.handle ?? pv.name;
+  // somebody may have copied data onto it, but two new volumes say nothing against each other
+  return cloud || isProvisioned(pv)
+    ? { ...EMPTY, source, text: 'has a new volume, which may be empty' }
+    : { ...UNKNOWN, source, text: 'has a volume of unknown age' };
+}
+
+function ofSnapshot(snapshot: CloudSnapshot, { disks, volumes, impactAt }: Known): Age {
+  const { id: source, startTime, isCopied, volumeId, tags } = snapshot;
+  const latest = Date.parse(startTime);
+  const diskMade = disks.get(volumeId)?.createTime ?? tags[DISK_MADE_TAG];
+  if (isCopied || isMadeAfter(diskMade, impactAt))
+    return {
+      earliest: -Infinity,
+      latest,
+      source,
+      text: `is from ${source}, with data of ${secondOf(startTime)} or earlier`,
+    };
+  const isUsedLater = ({ handle, phase, phaseSince }: PvFacts): boolean =>
+    handle === volumeId && phase === 'Released' && isMadeAfter(phaseSince, startTime);
+  // of a disk that is gone, nothing tells how long it was used after its snapshot
+  if (diskMade !== undefined && isMadeAfter(startTime, impactAt) && !volumes.some(isUsedLater))
+    return { ...COMPLETE, source: volumeId, text: `has a fresh copy of ${volumeId}` };
+  return { earliest: latest, latest, source, text: `is from a snapshot of ${secondOf(startTime)}` };
+}
+
+function secondOf(time = ''): string {
+  return `${time.slice(0, 19)}Z`;
+}
