@@ -4,6 +4,7 @@ import type { Thing } from '../consequences/thing.ts';
 import { backupToDelete } from '../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { counted } from '../model/counted.ts';
+import { veleroLabel } from '../model/velero-label.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { homeOfBucket } from './bucket-claims.ts';
 import { canBeCopied, claimKey, disksIn, hasSnapshotsOnItsDisk, keyOfClaim, madeAt, volumeOf } from './disks.ts';
@@ -63,7 +64,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
       const at = Date.parse(facts.startedAt ?? '');
       const isOver = Date.parse(facts.expiration ?? '') < view.now;
       if (Number.isNaN(at) || isOver || !ENDED.has(facts.phase)) return [];
-      const own = parts.get(facts.name) ?? [];
+      const own = parts.get(veleroLabel(facts.name)) ?? [];
       const copies = copiesIn(facts, own.filter(isCompleted));
       const failing = own.filter((part) => !isCompleted(part));
       // a volume whose files are to be copied gets no snapshot; one that was to be moved away has had one

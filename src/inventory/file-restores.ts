@@ -1,3 +1,4 @@
+import { veleroLabel } from '../model/velero-label.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { isLabelOf } from './backup-label.ts';
 import type { ClaimFacts } from './claim.ts';
@@ -67,15 +68,15 @@ export async function backupTimesIn(kube: KubeReader): Promise<BackupTimes> {
   const factsIn = async <T>(kind: string, of: (object: KubeObject) => T): Promise<readonly T[]> =>
     (await kube.resource(VELERO, kind)) === undefined ? [] : kube.facts(VELERO, kind, {}, of);
   const [restores, backups] = await Promise.all([
-    factsIn('Restore', (one) => [one.metadata.name, textAt(one, 'spec', 'backupName') ?? ''] as const),
-    factsIn('Backup', (one) => [one.metadata.name, endOf(one)] as const),
+    factsIn('Restore', (one) => [veleroLabel(one.metadata.name), textAt(one, 'spec', 'backupName') ?? ''] as const),
+    factsIn('Backup', (one) => [veleroLabel(one.metadata.name), endOf(one)] as const),
   ]);
   const [ended, used] = [new Map(backups), new Map(restores)];
   return (restore, label) => {
     const named = used.get(restore ?? '');
     // a step gives its second try the name of the first, and the label may then be that of the first
     const isNamed = named !== undefined && (label === undefined || isLabelOf(named, label));
-    return ended.get((isNamed ? named : label) ?? '');
+    return ended.get(veleroLabel((isNamed ? named : label) ?? ''));
   };
 }
 

@@ -4,6 +4,7 @@ import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import type { Json } from '../../model/json.ts';
+import { veleroLabel } from '../../model/velero-label.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { isFound, concerns, type LocationFacts, locationsIn, VELERO_API } from './survey.ts';
@@ -107,7 +108,7 @@ async function uncopiedClaims(given: Input, backup: KubeObject, kube: KubeReader
   const files = (await kube.resource(VELERO_API, 'PodVolumeBackup'))
     ? await kube.list(VELERO_API, 'PodVolumeBackup', {
         namespace,
-        labelSelector: `velero.io/backup-name=${backup.metadata.name}`,
+        labelSelector: `velero.io/backup-name=${veleroLabel(backup.metadata.name)}`,
       })
     : [];
   const places = namespacesOf(given);

@@ -1,6 +1,7 @@
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
+import { veleroLabel } from '../../model/velero-label.ts';
 import { addStepLine, snapshotsOf } from '../next.ts';
 import { holdsKind } from './backup-scope.ts';
 import { backupTable } from './backup-table.ts';
@@ -339,7 +340,7 @@ function replacedIn(
 
 /** Those of the namespace of which it is known to have a copy. */
 export function claimsIn({ name }: BackupFacts, { disks, files }: Pick<Wanted, 'disks' | 'files'>): string[] {
-  return [...(disks?.get(name)?.keys() ?? []), ...(files?.get(name) ?? [])];
+  return [...(disks?.get(name)?.keys() ?? []), ...(files?.get(veleroLabel(name)) ?? [])];
 }
 
 /** What it counts may be copies of other namespaces, and a setting for files copies nothing of a pod that does not run. */

@@ -89,7 +89,7 @@ export async function snapshotsLeft(
   }
 }
 
-/** By backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
+/** By the `veleroLabel` of a backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
 export type CopiedFiles = ReadonlyMap<string, ReadonlySet<string>>;
 
 const PARTS = [

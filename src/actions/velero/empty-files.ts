@@ -1,11 +1,12 @@
 import { digestOf } from '../../model/digest.ts';
+import { veleroLabel } from '../../model/velero-label.ts';
 import { type Chosen, claimsIn, type Wanted } from './choose-backup.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** Velero has looked into volumes of the namespace for this backup, and found no file in any. That happens where it reads the wrong folder of a node. */
 export function emptyFilesDoubts(backup: BackupFacts, copied: Pick<Wanted, 'disks' | 'files'>): Chosen['guards'] {
   const { name } = backup;
-  if (!copied.files?.has(name) || claimsIn(backup, copied).length > 0) return [];
+  if (!copied.files?.has(veleroLabel(name)) || claimsIn(backup, copied).length > 0) return [];
   return [
     {
       guard: { name: 'empty-files', object: name, evidence: digestOf({ name }), overridable: true },

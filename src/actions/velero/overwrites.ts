@@ -5,6 +5,7 @@ import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
+import { veleroLabel } from '../../model/velero-label.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import type { Chosen } from './choose-backup.ts';
 import { type CopiedFiles, copiedFiles } from './copied-disks.ts';
@@ -20,7 +21,7 @@ interface Asked {
 
 /** What a restore could write to, though nobody has asked for that. */
 export interface Exposed {
-  /** By backup: claims that are there, and whose files it has with their pods. */
+  /** By the `veleroLabel` of a backup: claims that are there, and whose files it has with their pods. */
   readonly claims: CopiedFiles;
   /** Names of old PersistentVolumes that somebody has freed since the disaster: any claim that fits can get one. */
   readonly freed: readonly string[];
@@ -73,7 +74,7 @@ export function overwritesOf(
 /** Velero makes a claim for files without the name of a volume, so Kubernetes gives it a free one if there is any. */
 function overFreed({ name }: BackupFacts, { claims, freed }: Exposed): Chosen['guards'] {
   const [first] = freed;
-  if (first === undefined || !claims.has(name)) return [];
+  if (first === undefined || !claims.has(veleroLabel(name))) return [];
   return [
     {
       guard: { name: 'freed', object: name, evidence: digestOf([...freed]), overridable: true },
@@ -85,7 +86,7 @@ function overFreed({ name }: BackupFacts, { claims, freed }: Exposed): Chosen['g
 
 /** For each pod that it restores, Velero writes the files of the backup into the claims of that pod, also into one that was there (velero#8047). */
 function overFiles({ selector }: Asked, { name }: BackupFacts, { claims }: Exposed): Chosen['guards'] {
-  const names = [...(claims.get(name) ?? [])].toSorted();
+  const names = [...(claims.get(veleroLabel(name)) ?? [])].toSorted();
   if (names.length === 0) return [];
   return [
     {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { isSelected } from './contents.ts';
 import type { ServedResource } from '../controllers/resources.ts';
 import type { KubeObject } from '../types.ts';
@@ -122,7 +123,11 @@ export function renewed(object: KubeObject, restore: Restore, backup: string): K
     metadata: {
       name: object.kind === 'Namespace' ? (restore.spec.namespaceMapping?.[name] ?? name) : name,
       ...(target !== undefined && { namespace: target }),
-      labels: { ...labels, [BACKUP_LABEL]: backup, [RESTORE_LABEL]: restore.metadata.name ?? '' },
+      labels: {
+        ...labels,
+        [BACKUP_LABEL]: asLabel(backup),
+        [RESTORE_LABEL]: asLabel(restore.metadata.name ?? ''),
+      },
       annotations: kept,
     },
   };
@@ -162,4 +167,9 @@ export function fateOf(volume: KubeObject, stored: StoredBackup): VolumeFate {
   if (stored.snapshots[volume.metadata.name ?? '']) return 'from-snapshot';
   const policy = (volume['spec'] as { persistentVolumeReclaimPolicy?: string }).persistentVolumeReclaimPolicy;
   return policy === 'Delete' ? 'new' : 'as-is';
+}
+
+/** A label holds 63 characters. Velero ends a longer name with a hash. */
+function asLabel(name: string): string {
+  return name.length > 63 ? name.slice(0, 57) + createHash('sha256').update(name).digest('hex').slice(0, 6) : name;
 }

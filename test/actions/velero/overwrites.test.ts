@@ -25,12 +25,12 @@ const objects = [
     },
   }),
 ];
-const filesOf = (claim: string): KubeObject =>
+const filesOf = (claim: string, backup = 'nightly'): KubeObject =>
   velero(
     'PodVolumeBackup',
     claim,
     { spec: { pod: { namespace: 'shop' } }, status: { phase: 'Completed' } },
-    { labels: { 'velero.io/backup-name': 'nightly' }, annotations: { 'velero.io/pvc-name': claim } },
+    { labels: { 'velero.io/backup-name': backup }, annotations: { 'velero.io/pvc-name': claim } },
   );
 const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
 const WITH_DATA = { volumes: 'restore-data', selector: { app: 'db' } };
@@ -45,6 +45,21 @@ it.each<[string, JsonObject, string, object]>([
   const there = [claimObject({ name: 'db', volumeName: 'pv-0' }), pvObject({ claim: 'shop/db', phase: 'Bound' })];
   const still = { objects: [...objects, ...there, filesOf(copied)], volumes: [ec2VolumeFor('vol-0', 'db')] };
   expect(await planIn(veleroRestore, { ...input, ...more }, still, { impactAt })).toMatchObject(planned);
+});
+
+it.each([
+  ['ce068a', 'blocked'],
+  ['000000', 'changes'],
+])('a backup with a long name is known by the hash in its label: %s', async (hash, effect) => {
+  const named = objects.map((one) =>
+    one.kind === 'Backup' ? { ...one, metadata: { ...one.metadata, name: 'n'.repeat(64) } } : one,
+  );
+  const there = [claimObject({ name: 'db', volumeName: 'pv-0' }), pvObject({ claim: 'shop/db', phase: 'Bound' })];
+  const still = {
+    objects: [...named, ...there, filesOf('db', 'n'.repeat(57) + hash)],
+    volumes: [ec2VolumeFor('vol-0', 'db')],
+  };
+  expect((await planIn(veleroRestore, input, still, { impactAt })).effect).toBe(effect);
 });
 
 it.each<[string, KubeObject[], string[], object]>([
