@@ -29,7 +29,8 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
-import { restartedAmong, restartedFindings } from './restarted-deployers.ts';
+import { findingsAmong, deployerFindings } from './deployers.ts';
+import { overwrittenFindings } from './overwritten.ts';
 import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
@@ -66,8 +67,8 @@ export const prove: Prover = async (recovered, world) => {
   });
   const gone = seen(async () => goneFindings(setAside, await disksOf(setAside.filter(isEbsId), world)));
   const own = places.flatMap(({ endpoint, namespace }) => (endpoint === 'cluster' ? namespace : []));
-  const restarted = seen(() => restartedFindings(own, world.kube('cluster')));
-  const beside = [gone, restarted, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
+  const deployers = seen(() => deployerFindings(own, world.kube('cluster')));
+  const beside = [gone, deployers, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
     async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)),
   );
   const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];
@@ -87,7 +88,7 @@ async function aheadIn(
   ]);
   return [
     ...(await underWayFindings(namespace, [...own, ...onHub], kube)).map((one) => withPlace(one, endpoint, recovered)),
-    ...restartedAmong(onHub).map((one) => withPlace(one, 'argocd', recovered)),
+    ...findingsAmong(onHub).map((one) => withPlace(one, 'argocd', recovered)),
   ];
 }
 
@@ -231,7 +232,8 @@ async function claimsIn(
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
-  return [...gone, ...missing, ...copied, ...stuck, ...idleMemberFindings(said.operated, place, pods, from), ...stand];
+  const idle = idleMemberFindings(said.operated, place, pods, from);
+  return [gone, missing, await overwrittenFindings(left, from, kube), copied, stuck, idle, stand].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

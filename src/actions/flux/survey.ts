@@ -135,7 +135,8 @@ export async function stoppedKinds(kube: KubeReader): Promise<readonly string[]>
     isStopped: numberAt(rest, 'spec', 'replicas') === 0 && (numberAt(rest, 'status', 'replicas') ?? 0) === 0,
   }));
   return Object.entries(CONTROLLERS).flatMap(([kind, controller]) => {
-    const own = found.filter(({ name }) => name === controller);
+    // a shard has the name of its controller, and a suffix
+    const own = found.filter(({ name }) => name.includes(controller));
     return own.length > 0 && own.every(({ isStopped }) => isStopped) ? [kind] : [];
   });
 }

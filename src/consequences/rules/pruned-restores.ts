@@ -1,4 +1,5 @@
 import { textAt } from '../../inventory/fields.ts';
+import { isCascadePending } from '../../inventory/leaving-deployers.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
@@ -10,15 +11,19 @@ import { restoresInto } from './restores.ts';
 export function prunedAfterRestore(restore: Thing, view: ClusterView): Reaction[] {
   return view.ofKind(ARGO, 'Application').flatMap((application): Reaction[] => {
     const namespace = textAt(application.object, 'spec', 'destination', 'namespace');
+    const isLeaving = isCascadePending(application.object);
     if (
       namespace === undefined ||
       isRemote(application) ||
-      !pruningOf(application) ||
+      !(isLeaving || pruningOf(application)) ||
       !restoresInto(restore, namespace)
     )
       return [];
     const object = { apiVersion: 'v1', kind: 'objects', metadata: { namespace, name: '*' } };
-    const through = `${nameOf(application)} prunes what the restore brings back, unless its source has it. Run protect-data first`;
+    const does = isLeaving
+      ? 'is being deleted, and deletes what the restore brings back'
+      : 'prunes what the restore brings back, unless its source has it';
+    const through = `${nameOf(application)} ${does}. Run protect-data first`;
     return [{ thing: { endpoint: restore.endpoint, object }, through, data: 'none', may: true }];
   });
 }

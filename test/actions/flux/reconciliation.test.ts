@@ -155,6 +155,8 @@ it('names a release that is being uninstalled, and waits for it', async () => {
   const stopped = { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { replicas: 0 } };
   const objects = [leaving(suspended, 'finalizers.fluxcd.io'), stopped];
   expect(await planIn(fluxReconciliation, SUSPENDED, { objects })).toMatchObject({ effect: 'satisfied', mind: advice });
+  const shard = { ...stopped, metadata: { ...metadata, name: 'helm-controller-shard1' }, spec: { replicas: 1 } };
+  expect((await planIn(fluxReconciliation, SUSPENDED, { objects: [...objects, shard] })).effect).toBe('changes');
 });
 
 describe('where Flux is not installed', () => {

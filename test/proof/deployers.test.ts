@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HOLD_NOTES } from '../../src/model/hold-mark.ts';
 import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
-import { restartedFindings } from '../../src/proof/restarted-deployers.ts';
+import { deployerFindings } from '../../src/proof/deployers.ts';
 import { make } from '../consequences/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
 
@@ -18,6 +18,13 @@ const release = (suspend: boolean) =>
     spec: { suspend },
   });
 
+const leaving = (one: KubeObject, finalizer = 'finalizers.fluxcd.io'): KubeObject => ({
+  ...one,
+  metadata: { ...one.metadata, annotations: {}, finalizers: [finalizer], deletionTimestamp: '2026-11-20T10:00:00Z' },
+});
+const kustomization = (spec: JsonObject) =>
+  make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux/app', { spec: { targetNamespace: 'shop', ...spec } });
+
 it.each<[string, KubeObject, number]>([
   ['an Application that syncs again', application(ON), 1],
   ['one that is still frozen', application({}), 0],
@@ -25,6 +32,13 @@ it.each<[string, KubeObject, number]>([
   ['one that drctl has not stopped', application(ON, 'shop', 'other'), 0],
   ['a HelmRelease that was resumed', release(false), 1],
   ['one that is still suspended', release(true), 0],
+  ['an Application in a cascade', leaving(application({}), 'resources-finalizer.argocd.argoproj.io/background'), 1],
+  ['one that goes alone', leaving(application({}), 'example.com/other'), 0],
+  ['a HelmRelease in deletion', leaving(release(false)), 1],
+  ['a suspended one', leaving(release(true)), 0],
+  ['a Kustomization in deletion that prunes', leaving(kustomization({ prune: true })), 1],
+  ['one with policy Delete', leaving(kustomization({ deletionPolicy: 'Delete' })), 1],
+  ['one with policy Orphan', leaving(kustomization({ prune: true, deletionPolicy: 'Orphan' })), 0],
 ])('%s', async (_, deployer, count) => {
-  expect(await restartedFindings(['shop'], stillWorld({ objects: [deployer] }).kube('cluster'))).toHaveLength(count);
+  expect(await deployerFindings(['shop'], stillWorld({ objects: [deployer] }).kube('cluster'))).toHaveLength(count);
 });

@@ -1,6 +1,8 @@
 import { isActing, stopLine } from '../inventory/acting.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../inventory/flux.ts';
+import { isCascadePending } from '../inventory/leaving-deployers.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import { alongsideFlags } from '../model/alongside.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
@@ -9,15 +11,15 @@ import { namespacesOf } from './applications.ts';
 const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, ...FLUX_DEPLOYERS];
 
 /**
- * Deployers of these namespaces that drctl has stopped, and that somebody else has started again. Nobody has asked what they delete, so what
+ * Deployers of these namespaces that are being deleted, or that somebody has started after drctl stopped them. Nobody has asked what they delete, so what
  * looks recovered now may be gone a minute later. Only those on the target's own cluster are looked at, where they may be listed.
  */
-export async function restartedFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
+export async function deployerFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
   const found = DEPLOYERS.map(async ({ kind, versions }) => {
     const version = await servedOf(kind, versions, kube);
     if (version === undefined) return [];
     const listed = kube.facts(version, kind, {}, (one) =>
-      isRestarted(one) && placesOf(one).some((place) => namespaces.includes(place)) ? [findingOf(one)] : [],
+      placesOf(one).some((place) => namespaces.includes(place)) ? findingsAmong([one]) : [],
     );
     return (await unlessForbidden(listed, [])).flat();
   });
@@ -25,8 +27,11 @@ export async function restartedFindings(namespaces: readonly string[], kube: Kub
 }
 
 /** The same, of deployers that were read elsewhere. */
-export function restartedAmong(deployers: readonly KubeObject[]): Finding[] {
-  return deployers.filter(isRestarted).map(findingOf);
+export function findingsAmong(deployers: readonly KubeObject[]): Finding[] {
+  return [
+    ...deployers.filter(isCascadePending).map(leavingFinding),
+    ...deployers.filter(isRestarted).map(restartedFinding),
+  ];
 }
 
 function isRestarted(deployer: KubeObject): boolean {
@@ -38,7 +43,14 @@ function placesOf(deployer: KubeObject): string[] {
   return deployer.kind === 'Application' ? namespacesOf(deployer) : fluxNamespacesOf(deployer);
 }
 
-function findingOf(deployer: KubeObject): Finding {
+function leavingFinding({ kind, metadata: { namespace = '', name } }: KubeObject): Finding {
+  return {
+    state: 'unseen',
+    text: `${kind} ${namespace}/${name} is being deleted. Its controller DELETES what it has deployed, also what was just brought back. Run protect-data before anybody starts that controller (beside a paused run: ${alongsideFlags()})`,
+  };
+}
+
+function restartedFinding(deployer: KubeObject): Finding {
   const { kind, metadata } = deployer;
   return {
     state: 'unseen',

@@ -1,0 +1,17 @@
+import type { KubeObject } from '../ports/read-world.ts';
+import { isActing } from './acting.ts';
+import { fieldOf, textAt } from './fields.ts';
+
+/**
+ * An Application, Kustomization or HelmRelease that is being deleted, and takes along what it has deployed. That includes what is brought back
+ * before its controller has finished (fact 19). Flux deletes nothing of one that is suspended.
+ */
+export function isCascadePending(deployer: KubeObject): boolean {
+  const { kind, spec, metadata } = deployer;
+  const finalizers = metadata.deletionTimestamp === undefined ? [] : (metadata.finalizers ?? []);
+  if (kind === 'Application') return finalizers.some((one) => one.startsWith('resources-finalizer.argocd.argoproj.io'));
+  const policy = textAt(spec, 'deletionPolicy') ?? 'MirrorPrune';
+  const deletes =
+    kind === 'HelmRelease' || (policy === 'MirrorPrune' ? fieldOf(spec, 'prune') === true : policy !== 'Orphan');
+  return finalizers.includes('finalizers.fluxcd.io') && isActing(deployer) && deletes;
+}
