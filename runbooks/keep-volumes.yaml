@@ -10,7 +10,7 @@ useWhen: >-
 objectives: { rto: 5m }
 testedOn: { kubernetes: ['1.36'] }
 parameters:
-  namespace: { type: string, description: The namespace whose volumes are to be kept }
+  namespace: { type: string, pattern: '[a-z0-9-]+', description: The namespace whose volumes are to be kept }
 phases:
   - id: volumes
     title: Keep all volumes

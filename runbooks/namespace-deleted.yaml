@@ -12,7 +12,7 @@ testedOn: { kubernetes: ['1.36'] }
 # Nothing is deleted but claims that were made again too early, on new, empty volumes; those volumes are kept.
 budget: { PersistentVolumeClaim: 20 }
 parameters:
-  namespace: { type: string, description: The namespace that was deleted }
+  namespace: { type: string, pattern: '[a-z0-9-]+', description: The namespace that was deleted }
   manifests: { type: string, description: 'A directory with the manifests of the application, its Namespace included' }
   statefulSets:
     { type: list, default: [], description: 'StatefulSets to wait for, in the order in which they may start' }
@@ -34,6 +34,10 @@ phases:
         title: Keep every volume when its claim is deleted
         uses: pv/retain
         with: { namespace: '${{ params.namespace }}', manifests: '${{ params.manifests }}' }
+      - id: csi-snapshots
+        title: Keep its CSI snapshots when their objects are deleted
+        uses: snapshot/retain
+        with: { namespace: '${{ params.namespace }}' }
       - id: snapshot
         title: Take a snapshot of every volume
         uses: ebs/snapshot

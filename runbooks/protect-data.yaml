@@ -10,7 +10,7 @@ useWhen: >-
 objectives: { rto: 5m }
 testedOn: { kubernetes: ['1.36'] }
 parameters:
-  namespace: { type: string, description: The namespace whose data is at stake }
+  namespace: { type: string, pattern: '[a-z0-9-]+', description: The namespace whose data is at stake }
   argocd: { type: boolean, default: true, description: Whether Argo CD deploys here }
   argocdNamespace: { type: string, default: argocd, description: Where Argo CD lives }
   velero: { type: boolean, default: true, description: Whether backups are made by Velero }

@@ -15,15 +15,22 @@ export interface ParameterFlags {
   readonly 'params-file'?: string | undefined;
 }
 
-/** `--param k=v`, by name. Throws `BadParameter` for one without `=`. */
+/** `--param k=v`, by name. Throws `BadParameter` for one without `=`, and for a name with two values. */
 export function givenParameters(flags: ParameterFlags): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    (flags.param ?? []).map((one) => {
-      const at = one.indexOf('=');
-      if (at > 0) return [one.slice(0, at), one.slice(at + 1)];
-      throw new DrctlError('BadParameter', 'user', `--param ${one}: it must be name=value`);
-    }),
-  );
+  const given = new Map<string, string>();
+  for (const one of flags.param ?? []) {
+    const at = one.indexOf('=');
+    if (at <= 0) throw new DrctlError('BadParameter', 'user', `--param ${one}: it must be name=value`);
+    const [name, value] = [one.slice(0, at), one.slice(at + 1)];
+    if ((given.get(name) ?? value) !== value)
+      throw new DrctlError(
+        'BadParameter',
+        'user',
+        `--param ${name} is given twice, and takes one value. Write a list as [a, b]; else start one run for each value`,
+      );
+    given.set(name, value);
+  }
+  return Object.fromEntries(given);
 }
 
 export function parametersFile(flags: ParameterFlags): Json | undefined {

@@ -56,7 +56,7 @@ import {
   restoredByOther,
 } from './restored-by-others.ts';
 import { snapshotIndex } from './snapshot-index.ts';
-import { archiveText, lateText, membersText, sinceText, unsaidText } from './snapshot-notes.ts';
+import { archiveText, expiryText, lateText, membersText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
 interface Seen extends OthersSeen {
@@ -257,6 +257,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     wrong: `${are} gone. Snapshots are left`,
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
     mind: [
+      ...expiryText(snapshots),
       ...membersText(claims, seen.objects),
       'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
     ].join('. '),

@@ -3,6 +3,7 @@ import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
+import { BACKUP_TAG } from '../velero/copied-disks.ts';
 
 /** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */
 export function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation): string[] {
@@ -56,4 +57,12 @@ export function membersText(claims: readonly string[], objects: readonly KubeObj
   return names.length === 0
     ? []
     : [`pv/rebind will stop if older data can harm newer data of ${[...new Set(names)].join(' or ')}`];
+}
+
+/** A run may wait at a question for longer than the backup lives. */
+export function expiryText(used: readonly CloudSnapshot[]): string[] {
+  const [backup] = used.flatMap(({ tags }) => tags[BACKUP_TAG] ?? []);
+  return backup === undefined
+    ? []
+    : [`Velero DELETES the snapshots of backup ${backup} when that expires. Run protect-data first, if nobody has`];
 }

@@ -23,6 +23,7 @@ import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { retainPv } from './retain-change.ts';
 import { showLine } from '../next.ts';
+import { neighboursText } from './neighbours.ts';
 
 const input = z
   .strictObject({
@@ -69,6 +70,8 @@ interface Seen {
   readonly again: boolean;
   /** A namespace with volumes whose name is nearly the given one. */
   readonly meant: string | undefined;
+  /** Looked for only once the volumes of this namespace are kept: they do not wait for it. */
+  readonly neighbours: string | undefined;
 }
 
 /**
@@ -85,7 +88,10 @@ export const pvRetain = defineAction<ReadWorld, Input, Seen>({
   establishes: 'retain',
   touches: () => onEitherCluster({ verbs: ['patch'], kinds: ['PersistentVolume'], worst: 'safe' }),
   observe,
-  plan,
+  plan(given, seen, situation) {
+    const planned = plan(given, seen, situation);
+    return planned.effect === 'blocked' ? planned : { ...planned, ...mindOf(seen.neighbours, planned.mind) };
+  },
 });
 
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
@@ -142,6 +148,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     volumes: again ? volumes.filter(({ name }) => again.has(name)) : volumes,
     missing: (only ? [] : (given.names ?? [])).filter((name) => !there.has(name)),
     again: only !== undefined,
+    neighbours:
+      given.namespace === undefined || isUrgent ? undefined : await neighboursText(given.namespace, facts, kube),
     meant: isAllGone
       ? nearestWord(
           given.namespace ?? '',

@@ -152,7 +152,7 @@ function noVolumeLines(match: Match): string[] {
 function copyLines(match: Match): string[] {
   return [
     'look for a backup: velero backup get',
-    'look for CSI snapshots, which outlive their namespace: kubectl get volumesnapshotcontents',
+    'look for CSI snapshots, which may outlive their namespace: kubectl get volumesnapshotcontents',
     ...outsideLines(match),
   ];
 }

@@ -83,3 +83,11 @@ it('the plan of ebs/restore warns of the stop that pv/rebind may make', async ()
   const still = world([resource(ZALANDO, 'db', { numberOfInstances: 2 })], ['pgdata-db-1'], ['pgdata-db-0']);
   expect((await planIn(ebsRestore, INPUT, still, { impactAt })).mind).toContain('pv/rebind will stop if');
 });
+
+it('the plan of ebs/restore warns that a snapshot of Velero can expire', async () => {
+  const still = world([resource(CNPG, 'db')], [], ['db-1']);
+  const snapshots = still.snapshots.map((one) => ({ ...one, tags: { ...one.tags, 'velero.io/backup': 'daily' } }));
+  expect((await planIn(ebsRestore, INPUT, { ...still, snapshots }, { impactAt })).mind).toContain(
+    'backup daily when that expires',
+  );
+});
