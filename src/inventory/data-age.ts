@@ -17,6 +17,8 @@ export interface DataAge {
   readonly latest: number;
   /** The disk, snapshot or backup that the data is from. Two volumes with one source have the same age. */
   readonly source: string;
+  /** It counts as complete, but no PersistentVolume or dump shows that its claim had it. */
+  readonly isAssumed?: true;
   /** What follows the name of the claim in a sentence: `still has its disk`. */
   readonly text: string;
 }
@@ -80,7 +82,8 @@ function isDumped({ pv }: OwnVolume, { claim }: Match): boolean {
   return (pv.handle === undefined ? claim.uses?.byVolume.has(pv.name) : claim.uses?.byHandle.has(pv.handle)) === true;
 }
 
-function ofOldVolume(own: OwnVolume, { claim, candidates }: Match, { impactAt }: Known): Age {
+function ofOldVolume(own: OwnVolume, match: Match, { impactAt }: Known): Age {
+  const { claim, candidates } = match;
   const { pv, cloud } = own;
   const source = pv.handle ?? pv.name;
   if (impactAt !== undefined && pv.phase === 'Released' && !isReleasedSince(pv, { since: impactAt, now: 0 }))
@@ -92,9 +95,11 @@ function ofOldVolume(own: OwnVolume, { claim, candidates }: Match, { impactAt }:
       ({ cloud: { createTime } = {} }) =>
         isMadeAfter(createTime, cloud?.createTime) && !isMadeAfter(createTime, impactAt),
     );
-  return isReplaced
-    ? { ...UNKNOWN, source, text: 'has a disk that may not be its last one' }
-    : { ...COMPLETE, source, text: 'still has its disk' };
+  if (isReplaced) return { ...UNKNOWN, source, text: 'has a disk that may not be its last one' };
+  const isAssumed = isMadeAfter(pv.createdAt, impactAt) && !isDumped(own, match);
+  if (isAssumed && cloud?.snapshotId !== undefined)
+    return { ...UNKNOWN, source, text: `has a disk from ${cloud.snapshotId} that it may never have used` };
+  return { ...COMPLETE, source, text: 'still has its disk', ...(isAssumed && { isAssumed }) };
 }
 
 function ofNewVolume({ pv, cloud }: OwnVolume, { live }: Match, known: Known): Age {

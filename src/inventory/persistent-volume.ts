@@ -135,9 +135,10 @@ function addressOf(pv: KubeObject): string | undefined {
 
 /** Drops the members that are undefined, so that facts survive JSON unchanged. */
 export function definedOf<T extends object>(value: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
-  return Object.fromEntries(Object.entries(value).filter(([, member]) => member !== undefined)) as {
-    [K in keyof T]?: Exclude<T[K], undefined>;
-  };
+  // it runs for each volume at each look, so it makes no lists
+  const defined: Partial<T> = {};
+  for (const key in value) if (value[key] !== undefined) defined[key] = value[key];
+  return defined as { [K in keyof T]?: Exclude<T[K], undefined> };
 }
 
 function sourceOf(pv: KubeObject): { driver?: string; handle?: string; fsType?: string } {

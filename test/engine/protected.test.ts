@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { foldRun } from '../../src/journal/fold.ts';
 import type { RunStore } from '../../src/ports/run-store.ts';
 import { Bench, boxCheck, type PhaseLike, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
@@ -110,4 +111,12 @@ test('protection that is refused keeps no protection behind it in its phase wait
   bench.world.fault = (request) => (/ b7( |$)/.test(request) ? new ToySendError('forbidden') : undefined);
   expect(await bench.run()).toMatchObject({ exit: 'refused' });
   expect(['c', 'd', 'e'].filter((name) => bench.world.boxes.has(name))).toEqual(['c']);
+});
+
+test('a loss that shows only after its step has ended is kept for the last screen', async () => {
+  const bench = new Bench(runbookOf({ p: { a: {}, b: { gate: { confirm: true, at: 'before' } } } }));
+  await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
+  bench.world.set('thief', {});
+  expect(await bench.resume({ script: answers({}) })).toMatchObject({ exit: 'done' });
+  expect(foldRun(bench.place.runs.get('run-1')?.lines ?? []).steps['a']?.lost).toBe('a day is lost');
 });

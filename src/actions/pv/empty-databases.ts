@@ -4,23 +4,33 @@ import { type Guard, isOverridden, type Planned, type Situation } from '../../mo
 import { digestOf } from '../../model/digest.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
+interface Seen {
+  readonly all: readonly ExpectedClaim[];
+  readonly databases: readonly KubeObject[];
+  readonly manifests: readonly KubeObject[];
+}
+
 /**
  * Only volumes tell the names of a database's claims. Where none was found, no claim is missed, and the database would begin empty.
- * Kafka and Elasticsearch may run without claims, so they do not count.
+ * Kafka and Elasticsearch may run without claims, so they count only if their manifests ask for some.
  */
 export function blockedByEmptyDatabase(
   namespace: string,
-  { all, databases }: { readonly all: readonly ExpectedClaim[]; readonly databases: readonly KubeObject[] },
+  { all, databases, manifests }: Seen,
   situation: Situation,
 ): Planned | undefined {
   for (const database of databases) {
-    const { adoption, turnOf, marksOf } = operatorOf(database) ?? {};
+    const { adoption, turnOf, marksOf, allClaimsOf, groupsOf } = operatorOf(database) ?? {};
     const object = `${namespace}/${database.metadata.name}`;
     const guard: Guard = { name: 'no-volume', object, evidence: digestOf(database.kind), overridable: true };
     const own = all.flatMap(({ name }) => (marksOf?.(database, name) ? name : []));
     // a volume with backups or with the log is not the database
     const hasData = own.some((name) => !turnOf || turnOf(database, name) !== undefined);
-    if (!(adoption ?? turnOf) || hasData || isOverridden(guard, situation)) continue;
+    const asked = [
+      ...(allClaimsOf?.(database) ?? []),
+      ...(groupsOf?.(database, [], manifests).filter(({ wanted }) => wanted > 0) ?? []),
+    ];
+    if (!(adoption ?? turnOf ?? asked[0]) || hasData || isOverridden(guard, situation)) continue;
     const left = own.length === 0 ? '' : ` with its data, only ${own.join(', ')}`;
     return {
       effect: 'blocked',

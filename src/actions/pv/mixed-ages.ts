@@ -1,14 +1,14 @@
-import { type DataAge, dataAgeOf, mayBeOlder, type Origins } from '../../inventory/data-age.ts';
+import { type DataAge, dataAgeOf, type Origins } from '../../inventory/data-age.ts';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { LEFT_OUT, siblingsOf } from '../../inventory/operators/members.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
+import { conflictsIn, factsOf, olderPair, SLACK } from './age-conflicts.ts';
 import type { Adopted } from './primaries.ts';
 import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
@@ -30,14 +30,6 @@ export interface AgeVerdict {
   readonly warnings: readonly string[];
 }
 
-interface Conflict {
-  readonly because: string;
-  readonly next: readonly string[];
-}
-
-/** Snapshots of one schedule start a little apart. So many ms between two of them are no reason to stop. */
-const SLACK = 300_000;
-
 /**
  * Older data on one claim can destroy the newer data of its database. This is the only place that compares them. It judges the volumes that
  * the claims really get, and so it does not matter who made or chose these, or when.
@@ -47,16 +39,13 @@ export function mixedAges(namespace: string, seen: Seen, situation: Situation): 
   const known = seen.origins && { ...seen.origins, volumes: seen.survey.volumes, impactAt: situation.impactAt };
   const members = seen.matches.filter(({ live }) => live?.labels[LEFT_OUT] !== 'true');
   const ages = known ? members.flatMap((one) => dataAgeOf(one, known) ?? []) : [];
-  if (ages.every(({ earliest }) => earliest === Infinity)) return { warnings };
+  if (ages.every(({ earliest, source, volume }) => earliest === Infinity && source === volume)) return { warnings };
   const here = seen.manifests.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
   for (const database of here.filter(operatorOf)) {
     const { name } = database.metadata;
     const own = ages.filter(({ claim }) => operatorOf(database)?.marksOf(database, claim));
     const { primary } = seen.adopted.find((one) => one.name === name) ?? {};
-    const conflicts = [
-      olderLeader(namespace, database, own, primary) ?? [],
-      olderPart(namespace, database, own, here) ?? [],
-    ].flat();
+    const conflicts = conflictsIn({ namespace, database, own, primary, manifests: here });
     const because = conflicts.map((one) => one.because).join('. ');
     const guard = guardOf(`${namespace}/${name}`, own, primary);
     if (conflicts.length > 0 && !isOverridden(guard, situation) && !isDecided(database, seen, situation)) {
@@ -86,87 +75,7 @@ function isDecided(database: KubeObject, { matches, running }: Seen, situation: 
 
 function guardOf(object: string, own: readonly DataAge[], primary = ''): Guard {
   const evidence = digestOf([primary, ...own.map(({ claim, volume }) => `${claim}=${volume}`).toSorted()]);
-  return { name: 'older-data', object, evidence, overridable: true, means: 'To go on with the older data' };
-}
-
-/** One of `some` that may be older than one of `others`, and the newest of those. */
-function olderPair(
-  some: readonly DataAge[],
-  others: readonly DataAge[],
-  slack: number,
-): [DataAge, DataAge] | undefined {
-  const newest = others.toSorted((a, b) => b.latest - a.latest || b.earliest - a.earliest || 0);
-  for (const older of some) {
-    const newer = newest.find(({ source }) => source !== older.source);
-    if (newer && mayBeOlder(older, newer, slack)) return [older, newer];
-  }
-  return undefined;
-}
-
-function factsOf([older, newer]: readonly [DataAge, DataAge]): string {
-  return `Claim ${older.claim} ${older.text}, and ${newer.claim} ${newer.text}`;
-}
-
-/**
- * Replicas follow their leader, and `pg_rewind` takes from them what it does not have (patroni#2175). Patroni's record of the leader goes with
- * the database, so the member that starts first can become the leader.
- */
-function olderLeader(
-  namespace: string,
-  database: KubeObject,
-  own: readonly DataAge[],
-  primary: string | undefined,
-): Conflict | undefined {
-  const { adoption, turnOf } = operatorOf(database) ?? {};
-  const { name } = database.metadata;
-  const turn = ({ claim }: DataAge): number => turnOf?.(database, claim) ?? Infinity;
-  const all = own.filter((one) => (adoption ? adoption.memberOf(one.claim) === one.claim : turn(one) < Infinity));
-  const first = Math.min(...all.map(turn));
-  const leaders = all.filter((one) => (adoption ? one.claim === primary : turn(one) === first));
-  const pair = olderPair(leaders, all, SLACK);
-  if (!pair) return undefined;
-  const [older, newer] = pair;
-  const leads = adoption ? 'is named as the primary' : 'can become the leader';
-  return {
-    because: `${factsOf(pair)}. ${older.claim} ${leads} of ${database.kind} ${namespace}/${name}. The other members lose what it does not have`,
-    next: adoption
-      ? [`to make ${newer.claim} the primary: --choose ${namespace}/${name}=${newer.claim}`]
-      : copyLines(namespace, pair),
-  };
-}
-
-function copyLines(namespace: string, [older, newer]: readonly [DataAge, DataAge]): string[] {
-  const choose = `--choose ${namespace}/${older.claim}=`;
-  const to = `to give ${older.claim} the data of ${newer.claim}`;
-  if (newer.source.startsWith('snap-') && newer.latest < Infinity) return [`${to}: ${choose}${newer.source}`];
-  const disk = ec2VolumeIdOf(newer.volume);
-  return disk === undefined
-    ? [`${to}, copy that volume in your storage system. Then name the PersistentVolume of the copy: ${choose}PV`]
-    : [
-        `${to}, copy that disk: aws ec2 create-snapshot --volume-id ${disk}`,
-        `then name the new snapshot: ${choose}SNAPSHOT`,
-      ];
-}
-
-/** Older data that does harm without leading: the log of a member, or the controller of a Kafka. */
-function olderPart(
-  namespace: string,
-  database: KubeObject,
-  own: readonly DataAge[],
-  manifests: readonly KubeObject[],
-): Conflict | undefined {
-  const { harmOfOlder } = operatorOf(database) ?? {};
-  for (const older of own)
-    for (const newer of own.filter((one) => mayBeOlder(older, one, SLACK))) {
-      const harm = harmOfOlder?.(database, [older.claim, newer.claim], manifests);
-      if (harm === undefined) continue;
-      const next = [
-        `look for newer data of ${older.claim}: drctl volumes --namespace ${namespace}`,
-        `or give the claims snapshots of one time: --choose ${namespace}/CLAIM=SNAPSHOT`,
-      ];
-      return { because: `${factsOf([older, newer])}. ${harm}`, next };
-    }
-  return undefined;
+  return { name: 'older-data', object, evidence, overridable: true, means: 'To take these volumes as they are' };
 }
 
 function databaseWarning(database: KubeObject, own: readonly DataAge[], manifests: readonly KubeObject[]): string[] {

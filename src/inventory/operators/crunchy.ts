@@ -27,7 +27,7 @@ export const crunchy: Operator = {
   turnOf: (cluster, claim) => (isData(cluster, claim) ? 0 : undefined),
   harmOfOlder: (cluster, [older, newer]) =>
     siblingsOf(cluster, newer).includes(older) || siblingsOf(cluster, older).includes(newer)
-      ? `Both are of one member, whose data would not fit together. If another member is whole: lower the replicas in the manifest, override this stop, and leave ${isData(cluster, older) ? older : newer} out when drctl asks`
+      ? 'Both are of one member, whose data would not fit together'
       : undefined,
   placementOf: (cluster, claim) =>
     setOf(cluster, claim) ?? fieldOf(cluster, 'spec', 'backups', 'pgbackrest', 'repoHost'),

@@ -152,7 +152,7 @@ function harmOfOlder(
 ): string | undefined {
   const isZooKeeper = zooKeeperClaims(kafka).includes(older);
   return isZooKeeper || textsAt(partsOf(kafka, older, beside).pool, 'roles').includes('controller')
-    ? 'If a node with an older list of topics becomes the leader, the brokers may DELETE the topics that were made since'
+    ? 'If a node with an older list of topics becomes the leader, the brokers may DELETE the topics that were made since. It cannot become the leader if most of the voting nodes have the newer data'
     : undefined;
 }
 

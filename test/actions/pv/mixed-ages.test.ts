@@ -17,6 +17,8 @@ const WAYS = {
   'same schedule': { days: [2], taken: '2026-11-20T03:01:00Z' },
   'deleted snapshot': { days: ANY, isNew: true, isFilled: true },
   'released early': { days: ANY, released: '2026-11-19T12:00:00Z' },
+  'unused copy': { days: ANY, isFilled: true, isRebuilt: true },
+  'used copy': { days: [3], isFilled: true },
   empty: { days: [0], isNew: true },
   'other driver': { days: [3], driver: 'rbd.csi.ceph.com' },
   'other driver, made by hand': { days: ANY, driver: 'rbd.csi.ceph.com', isNew: true },
@@ -30,6 +32,10 @@ interface Way {
   readonly driver?: string;
   readonly isNew?: boolean;
   readonly isFilled?: boolean;
+  /** Its PersistentVolume is new. */
+  readonly isRebuilt?: boolean;
+  /** The claim of whose disk its snapshot is. */
+  readonly of?: string;
 }
 
 function memberOf(name: string, way: Way, isByHand: boolean) {
@@ -41,14 +47,14 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
   const status = { phase: isBound ? 'Bound' : 'Released', lastPhaseTransitionTime: released ?? SINCE };
   return {
     objects: [
-      { ...pv, metadata: { ...pv.metadata, creationTimestamp: createTime }, status },
+      { ...pv, metadata: { ...pv.metadata, creationTimestamp: way.isRebuilt ? AFTER : createTime }, status },
       ...(isBound ? [claimObject({ name, volumeName: name, uid: `uid-${name}`, createdAt: AFTER })] : []),
     ],
     volumes: [
       ...(driver ? [] : [ec2Volume(id, { createTime, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
       ...(diskMade ? [ec2Volume(`vol-${name}`, { createTime: diskMade })] : []),
     ],
-    snapshots: taken ? [ec2Snapshot(`snap-${name}`, `vol-${name}`, { startTime: taken })] : [],
+    snapshots: taken ? [ec2Snapshot(`snap-${name}`, `vol-${way.of ?? name}`, { startTime: taken })] : [],
   };
 }
 
@@ -90,7 +96,9 @@ const crunchy = (set = {}) => [
 ];
 const kraft = [
   resource(KAFKA),
-  ...['controller', 'broker'].map((role) => resource(`${KAFKA}NodePool`, { roles: [role], storage }, role)),
+  ...['controller', 'broker'].map((role) =>
+    resource(`${KAFKA}NodePool`, { roles: [role], replicas: 1, storage }, role),
+  ),
 ];
 const elastic = [resource('elasticsearch.k8s.elastic.co/v1 Elasticsearch', { nodeSets: [{ name: 'a', count: 2 }] })];
 
@@ -141,6 +149,35 @@ it('an override holds for the same volumes only, and the loss is told', async ()
 it('a fresh snapshot of a restored disk has no fresh data', async () => {
   const ways = { 'pgdata-db-0': { ...WAYS['fresh copy'], diskMade: AFTER }, 'pgdata-db-1': WAYS.snapshot };
   expect(stopsOf(await plan(zalando, ways))).toHaveLength(1);
+});
+
+it.each([
+  [2, WAYS.disk, false],
+  [1, WAYS.disk, true],
+  [2, { ...WAYS.disk, isRebuilt: true }, true],
+  [2, WAYS['deleted snapshot'], true],
+])('%#: the stop says where the other member may be the older one', async (numberOfInstances, way, isUnsure) => {
+  const text = blockedBecause(
+    await plan([{ ...zalando[0], spec: { numberOfInstances } }], { 'pgdata-db-0': WAYS.snapshot, 'pgdata-db-1': way }),
+  );
+  expect(text.includes('cannot tell which is newer')).toBe(isUnsure);
+});
+
+it('the data of one member does not fit the log of another', async () => {
+  const ways = {
+    'db-a-aaaa-pgdata': { days: [3], taken: AFTER, of: 'db-a-bbbb-pgdata' },
+    'db-a-aaaa-pgwal': WAYS.disk,
+    'db-a-bbbb-pgdata': WAYS.disk,
+    'db-a-bbbb-pgwal': WAYS.disk,
+  };
+  expect(blockedBecause(await plan(crunchy({ replicas: 2, walVolumeClaimSpec: {} }), ways))).toContain(
+    'would not fit together',
+  );
+});
+
+it.each([[elastic], [kraft]])('%#: a database that asks for claims does not start without any', async (manifests) => {
+  const planned = await plan([...manifests, resource('v1 PersistentVolumeClaim', {}, 'old')], { old: WAYS.disk });
+  expect(blockedBecause(planned)).toContain('would make new, empty ones');
 });
 
 const set = (replicas: number, ...names: string[]) => [

@@ -97,7 +97,10 @@ function planSet(
       }),
     };
   const news = seen.some(({ metadata }) => metadata.name === 'visitor') && { news: ['a visitor was here'] };
-  return items.length === 0 ? { effect: 'satisfied', because: 'all set', ...news } : { effect: 'changes', items };
+  const lost = seen.some(({ metadata }) => metadata.name === 'thief') && { lost: 'a day is lost' };
+  return items.length === 0
+    ? { effect: 'satisfied', because: 'all set', ...news, ...lost }
+    : { effect: 'changes', items };
 }
 
 function itemsOf(
