@@ -28,9 +28,11 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     // Before any data is back, a person's choice may also give work to a step that had none, and that cannot do it.
     const isNeeded =
-      planned.recovers === true || (planned.lasting === true && state.end === 'satisfied' && !isAnyBack(context));
+      planned.recovers === true ||
+      preparesChoice(step, context) ||
+      (planned.lasting === true && state.end === 'satisfied' && !isAnyBack(context));
     const isInDoubt = planned.effect === 'blocked' && isNeeded && !look.cannotSee;
-    if (!isInDoubt && changesOf(planned).every((change) => isTakenFurther(change, instance.id, context))) continue;
+    if (!isInDoubt && changesOf(planned).every((change) => isTakenFurther(change, instance, context))) continue;
     const why = planned.because === '' ? '' : `: ${planned.because}`;
     const because = `${isInDoubt ? 'a decision' : `${counted(changesOf(planned).length, 'change')} again`}${why}`;
     // if a person has undone the step, the journal keeps that as the reason
@@ -45,6 +47,14 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     found.push(instance);
   }
   return found;
+}
+
+/** A person has chosen a volume, and a step of this phase has still to bring it back. That step cannot say what blocks an earlier one. */
+function preparesChoice({ phase }: Step, { planning, recorder, runbook }: RunContext): boolean {
+  const waits = ({ id, uses }: Step): boolean =>
+    actionOf(planning.catalogue, uses).recovers !== undefined && !hasEnded(recorder.state.steps[id]);
+  const isChosen = Object.keys(planning.choices ?? {}).length > 0;
+  return isChosen && runbook.phases.some(({ id, steps }) => id === phase && steps.some(waits));
 }
 
 function isAnyBack(context: RunContext): boolean {
@@ -90,13 +100,16 @@ function stepsBefore(step: Step, phases: readonly Phase[]): ReadonlySet<string> 
 }
 
 /** Whether a later step of this run has written the same field since: to start what a step stopped is no reason to stop it again. */
-function isTakenFurther(wanted: Change, step: string, { recorder }: Pick<RunContext, 'recorder'>): boolean {
+function isTakenFurther(wanted: Change, { id, step }: Instance, { recorder, runbook }: RunContext): boolean {
+  // an earlier step that was done again is no later one
+  const before = stepsBefore(step, runbook.phases);
   const { steps } = recorder.state;
   // of a step that had nothing to do, its end says what came later
-  const own = steps[step]?.changes.at(-1)?.seq ?? steps[step]?.endedSeq ?? 0;
+  const own = steps[id]?.changes.at(-1)?.seq ?? steps[id]?.endedSeq ?? 0;
   return Object.values(steps).some(
     (other) =>
-      other.id !== step &&
+      other.id !== id &&
+      !before.has(baseOf(other.id)) &&
       hasEnded(other) &&
       other.changes.some(({ seq, begun: { change } }) => seq > own && writeSameField(change, wanted)),
   );

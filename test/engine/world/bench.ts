@@ -138,12 +138,13 @@ export class Bench {
     });
   }
 
-  resume(options: DriveOptions & Partial<Pick<ResumeRequest, 'manifests'>> = {}): Promise<RunResult> {
+  resume(options: DriveOptions & Partial<Pick<ResumeRequest, 'manifests' | 'choices'>> = {}): Promise<RunResult> {
     return resumeRun({
       ...this.request(options),
       run: options.run ?? 'run-1',
       takeOver: options.takeOver ?? false,
       manifests: options.manifests ?? {},
+      ...(options.choices && { choices: options.choices }),
       differences: options.differences ?? [],
       ...(options.because !== undefined && { because: options.because }),
     });

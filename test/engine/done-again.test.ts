@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { Bench, runbookOf } from './world/bench.ts';
+import { answers } from './world/host.ts';
+
+const gate = { confirm: true, at: 'before' } as const;
+
+test('a step that is done again does not hide the work of a later step on the same field', async () => {
+  const sets = (value: string, more = {}) => ({ with: { boxes: { shared: value, ...more } } });
+  const bench = new Bench(runbookOf({ p: { a: sets('first', { own: 'on' }), b: sets('second'), c: { gate } } }));
+  for (const box of ['shared', 'own']) bench.world.set(box, {});
+  await bench.run({ script: answers({ 'c:confirm': 'nobody' }) });
+  bench.world.set('own', { first: 'off' });
+  expect(await bench.resume({ script: answers({ moved: 'yes' }) })).toMatchObject({ exit: 'done' });
+  expect(bench.world.boxes.get('shared')?.fields).toEqual({ first: 'second' });
+});
+
+test('after a choice, a step that was done and is blocked now stops the step that brings data back', async () => {
+  const a = { with: { boxes: { a: 'on' }, blocked: 'wall' } };
+  const bench = new Bench(runbookOf({ p: { a, b: { uses: 'toy/bring', gate } } }));
+  await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
+  bench.world.set('wall', {});
+  const result = await bench.resume({ choices: { 'boxes/b': 'other' }, script: answers({ trouble: 'nobody' }) });
+  expect(result).toMatchObject({ exit: 'paused', because: expect.stringContaining('wall is in the way') as string });
+});
