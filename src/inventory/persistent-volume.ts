@@ -149,7 +149,7 @@ function sourceOf(pv: KubeObject): { driver?: string; handle?: string; fsType?: 
     return { driver, handle: normaliseHandle(driver, handle), ...(fsType !== undefined && { fsType }) };
   }
   const inTree = textAt(pv, 'spec', 'awsElasticBlockStore', 'volumeID');
-  if (inTree === undefined) return inTreeSourceOf(pv['spec'], affinityOf(pv, [HOST_KEY])) ?? {};
+  if (inTree === undefined) return inTreeSourceOf(pv['spec'], machineOf(pv)) ?? {};
   const fsType = fileSystemOf(IN_TREE_EBS, textAt(pv, 'spec', 'awsElasticBlockStore', 'fsType'));
   return {
     driver: IN_TREE_EBS,
@@ -172,6 +172,20 @@ function affinityOf(pv: KubeObject, keys: readonly string[]): string | undefined
     }
   }
   return undefined;
+}
+
+/** A provisioner may pin a local volume by a label of its own, such as `openebs.io/nodeid`. */
+function machineOf(pv: KubeObject): string | undefined {
+  const all = listAt(pv, 'spec', 'nodeAffinity', 'required', 'nodeSelectorTerms', 0, 'matchExpressions');
+  const keys = all.flatMap((one) => textAt(one, 'key') ?? []).filter((key) => !key.includes('kubernetes.io/'));
+  return (
+    affinityOf(pv, [HOST_KEY]) ??
+    (keys
+      .toSorted()
+      .flatMap((key) => affinityOf(pv, [key]) ?? [])
+      .join(',') ||
+      undefined)
+  );
 }
 
 function zoneOf(pv: KubeObject): string | undefined {

@@ -187,7 +187,7 @@ function pvProblems({ pv, cloud }: OwnVolume, sharers: readonly PvFacts[]): Prob
   if (pv.terminating)
     found.push({
       code: 'terminating',
-      text: `${pv.name} is being deleted (held by ${pv.finalizers.join(', ') || 'nothing'}) and cannot be kept: its object must be made again under Retain once it is gone`,
+      text: `${pv.name} is being deleted (held by ${pv.finalizers.join(', ') || 'nothing'}) and must be made again once it is gone. Its disk stays only under policy Retain`,
     });
   // its deletion failed: where EC2 shows the disk, it is as good as any other, and is Available again once it is released
   if (pv.phase === 'Failed' && !cloud)

@@ -19,7 +19,7 @@ export function diskKeysOf(all: readonly PvFacts[]): (pv: PvFacts) => string | u
     (pv) => `${pv.driver ?? ''} ${nameOf(pv)}`,
   );
   return (pv) => {
-    const successor = SUCCESSORS[pv.driver ?? ''];
+    const successor = pv.driver === SUCCESSORS['azureDisk'] ? pv.driver : SUCCESSORS[pv.driver ?? ''];
     if (successor === undefined) return pv.handle;
     return byName.get(`${successor} ${nameOf(pv)}`)?.find((other) => isInZone(other, pv.zone))?.handle ?? pv.handle;
   };

@@ -329,6 +329,7 @@ test('target rbac ends at the namespaces that the steps name, and knows resource
   expect(writesIn(found.stdout).toSorted()).toEqual([
     'ClusterRole : get,list,create,patch apiextensions.k8s.io/customresourcedefinitions',
     'ClusterRole : get,list,create,patch farm.example/oxen',
+    'ClusterRole : get,list,patch snapshot.storage.k8s.io/volumesnapshotcontents',
     'ClusterRole : get,list,patch,create /persistentvolumes',
     'Role kube-system: create coordination.k8s.io/leases',
     'Role kube-system: get,patch coordination.k8s.io/leases',
@@ -350,6 +351,7 @@ test('target rbac: rights in a namespace that the runbook makes again outlive it
   });
   expect(writesIn(within.stdout).filter((one) => one.startsWith('ClusterRole'))).toEqual([
     'ClusterRole : get,list,patch,create /persistentvolumes',
+    'ClusterRole : get,list,patch snapshot.storage.k8s.io/volumesnapshotcontents',
     'ClusterRole : get,list,create /namespaces',
     'ClusterRole : patch /namespaces',
   ]);
@@ -370,10 +372,14 @@ test('target rbac asks to read what deployers and snapshots go by, unless the cl
       ),
     );
   const args = [...RBAC, `manifests=${MANIFESTS}`, '--within-namespaces'];
-  expect(readsIn(await run(args))).toEqual(['* volumesnapshots', '* volumesnapshotcontents', '* applications']);
+  expect(readsIn(await run(args))).toEqual(['* volumesnapshotcontents', '* volumesnapshots', '* applications']);
   const place = await Place.open();
   try {
-    expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([]);
+    // a step names the snapshots, so their rights stay
+    expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([
+      '* volumesnapshotcontents',
+      '* volumesnapshots',
+    ]);
   } finally {
     await place.close();
   }

@@ -333,7 +333,12 @@ function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned 
     : blockedByCopies(given.namespace, seen.copies, seen.databases, situation);
   if (copied) return copied;
   if (seen.isDescribed && !hasDisks(survey))
-    return { effect: 'satisfied', because: `${given.namespace} has no claims, and there is no volume of it` };
+    return (
+      blockedByEmptyDatabase(given.namespace, seen, situation) ?? {
+        effect: 'satisfied',
+        because: `${given.namespace} has no claims, and there is no volume of it`,
+      }
+    );
   return {
     effect: 'blocked',
     because: `no claim of namespace ${given.namespace} is named by ${given.manifests ?? 'the input'}`,

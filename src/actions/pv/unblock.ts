@@ -284,7 +284,11 @@ export function unblockLines(
     choices[`${claim.namespace}/${claim.name}`] === undefined
       ? []
       : [`if ${claim.chosen ?? ''} is the wrong choice, take it back: --choose ${claim.namespace}/${claim.name}=`];
-  return deletes ? [...back, ...keepLines(match, volumes), ...lines] : [...lines, ...back];
+  const all = (leaving.includes(match) ? leaving : [match]).flatMap((one) => one.candidates);
+  if (deletes) return [...back, ...keepLines({ claim, candidates: all }, volumes), ...lines];
+  // such a disk goes by itself while the run waits, whatever it waits for
+  const dying = all.filter(({ pv }) => pv && (pv.terminating || ['Released', 'Failed'].includes(pv.phase)));
+  return [...keepLines({ claim, candidates: dying }, []), ...lines, ...back];
 }
 
 /** More names make the command too long to read. */

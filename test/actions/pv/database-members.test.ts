@@ -91,3 +91,7 @@ it('the plan of ebs/restore warns that a snapshot of Velero can expire', async (
     'backup daily when that expires',
   );
 });
+
+it.each([CNPG, ZALANDO])('a %s without any volume stops the step where nothing else has a claim', async (type) => {
+  expect(blockedBecause(await planIn(pvRebind, INPUT, world([resource(type, 'db')], [])))).toContain('new, empty ones');
+});
