@@ -22,7 +22,9 @@ export function idleMemberFindings(
       const own = claims.filter(({ name }) => operatorOf(database)?.marksOf(database, name));
       // another finding tells of a database that does not run at all
       if (!own.some(({ name }) => mounted.has(name))) return [];
-      const back = own.filter(({ phase, createdAt }) => phase === 'Bound' && isMadeAfter(createdAt, since));
+      // a database that was made again may have given its members other names, beside claims that were never gone
+      const isTouched = own.some(({ createdAt }) => isMadeAfter(createdAt, since));
+      const back = own.filter(({ phase }) => phase === 'Bound' && isTouched);
       const unused = back.filter(({ name }) => !mounted.has(name));
       return [...unusedClaims(database, unused), ...missingMembers(database, own, pods)];
     });

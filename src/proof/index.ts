@@ -35,7 +35,7 @@ import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
-import { vanishedFindings } from './volumes-before.ts';
+import { beforeIn, vanishedFindings } from './volumes-before.ts';
 import {
   hasClaim,
   isMadeBy,
@@ -191,7 +191,7 @@ async function claimsIn(
   const missing =
     from === undefined ? [] : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud);
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
-  const own = endpoint === 'cluster' ? before.filter((one) => one.namespace === namespace) : [];
+  const own = endpoint === 'cluster' ? beforeIn(namespace, before, since) : [];
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
   const rebound = boundByHand(
     claims.filter(({ createdAt }) => isMadeAfter(createdAt, since)),

@@ -1,5 +1,5 @@
-import { isMadeAfter, isReleasedSince } from '../inventory/lately.ts';
-import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
+import { isMadeAfter, isReleasedSince, SECOND } from '../inventory/lately.ts';
+import { definedOf, type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
 import type { VolumeBefore } from '../ports/prover.ts';
@@ -14,21 +14,26 @@ export async function volumesBefore(world: ReadWorld, since: string | undefined)
   try {
     const found = await world.kube('cluster').facts('v1', 'PersistentVolume', {}, (object) => {
       const pv = pvFactsOf(object);
-      const { name, handle, claim } = pv;
-      const wasUsed = !isMadeAfter(pv.createdAt, since) && (pv.phase === 'Bound' || isReleasedSince(pv, when));
-      const bound = pv.phase === 'Bound' && isMadeAfter(pv.phaseSince, since) && { isBoundSince: true as const };
-      // the API says it to the second
-      const isLeft = pv.phase !== 'Bound' && Date.parse(pv.phaseSince ?? '') + 1_000 < Date.parse(since ?? '');
-      const left = isLeft && pv.phaseSince !== undefined && { leftAt: pv.phaseSince };
-      return claim && wasUsed
-        ? [{ name, handle, namespace: claim.namespace, claim: claim.name, ...bound, ...left }]
-        : [];
+      const { name, handle, claim, phase, createdAt, phaseSince } = pv;
+      const wasUsed = !isMadeAfter(createdAt, since) && (phase === 'Bound' || isReleasedSince(pv, when));
+      const times = { phase, ...definedOf({ createdAt, phaseSince }) };
+      return claim && wasUsed ? [{ name, handle, namespace: claim.namespace, claim: claim.name, times }] : [];
     });
     return found.flat();
   } catch (error) {
     if (isDrctlError(error, CANNOT_SEE)) return undefined;
     throw error;
   }
+}
+
+/** Those of a namespace, judged by the incident start that holds now. */
+export function beforeIn(namespace: string, all: readonly VolumeBefore[], since: string | undefined): VolumeBefore[] {
+  return all.flatMap((one) => {
+    const { phase, createdAt, phaseSince = '' } = one.times ?? {};
+    if (one.namespace !== namespace || isMadeAfter(createdAt, since)) return [];
+    if (phase === 'Bound') return isMadeAfter(phaseSince, since) ? { ...one, isBoundSince: true } : one;
+    return Date.parse(phaseSince) + SECOND < Date.parse(since ?? '') ? { ...one, leftAt: phaseSince } : one;
+  });
 }
 
 interface Now {

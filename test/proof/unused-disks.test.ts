@@ -10,14 +10,19 @@ describe.each([
   ['acid.zalan.do/v1', 'postgresql', 'pgdata-db-0', 'pgdata-db-1'],
 ])('a database of %s runs beside an unused claim', (apiVersion, kind, used, idle) => {
   it.each([
-    ['that came back', AFTER, {}, 1],
-    ['that a person has left out', AFTER, { 'drctl/left-out': 'true' }, 0],
-    ['that is marked as a replica', AFTER, { 'cnpg.io/instanceRole': 'replica' }, kind === 'Cluster' ? 0 : 1],
-    ['that was there before', BEFORE, {}, 0],
-  ])('%s', async (_, createdAt, labels, count) => {
+    ['that came back', [AFTER, AFTER], {}, 1],
+    ['that a person has left out', [AFTER, AFTER], { 'drctl/left-out': 'true' }, 0],
+    ['that is marked as a replica', [AFTER, AFTER], { 'cnpg.io/instanceRole': 'replica' }, kind === 'Cluster' ? 0 : 1],
+    ['that was there before, like the used one', [BEFORE, BEFORE], {}, 0],
+    ['that was there before, while the used one is new', [BEFORE, AFTER], {}, 1],
+  ])('%s', async (_, [createdAt = '', usedSince = ''], labels, count) => {
     const other = claimObject({ name: idle, createdAt });
     const pod = { ...readyPod('db-0'), spec: { volumes: [{ persistentVolumeClaim: { claimName: used } }] } };
-    const objects = [pod, claimObject({ name: used }), { ...other, metadata: { ...other.metadata, labels } }];
+    const objects = [
+      pod,
+      claimObject({ name: used, createdAt: usedSince }),
+      { ...other, metadata: { ...other.metadata, labels } },
+    ];
     const files = [
       { path: '/m/db.yaml', text: JSON.stringify({ apiVersion, kind, metadata: { name: 'db' }, spec: {} }) },
     ];

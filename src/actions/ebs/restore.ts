@@ -327,10 +327,13 @@ function doubtOf(
   const left = candidates.filter((one) => !setAside.includes(one));
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
-  // A restore of objects alone gives the claim an empty disk. A backup from after the disaster may do so too.
+  // A restore of objects alone gives the claim an empty disk, as does a driver that ignores its data source. A backup from after the disaster may do so too.
   const mayBeEmpty =
     copies.has(disk.cloud.id) ||
-    (live?.restoredBy !== undefined && !isRestoredByStep(live) && isNewer(disk, situation));
+    (live !== undefined &&
+      (live.restoredBy ?? live.dataSource) !== undefined &&
+      !isRestoredByStep(live) &&
+      isNewer(disk, situation));
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
   const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);
   const strangers = moved
@@ -365,7 +368,8 @@ function rivalsOf(
 function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation: Situation): string[] {
   const chosen =
     claim.chosen === undefined ? undefined : candidates.find((one) => isNamed(one, claim.chosen, situation.impactAt));
-  if (!chosen?.cloud) return [];
+  // without the incident start, a snapshot of a new and empty volume would count
+  if (!chosen?.cloud || situation.impactAt === undefined) return [];
   const [later] = rivalsOf(chosen, claim, snapshots, situation);
   return later
     ? [`${later.id} may have newer data of ${claim.namespace}/${claim.name} than the volume that was chosen`]

@@ -1,12 +1,14 @@
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
 import type { Problem, ProblemCode } from '../../inventory/candidate.ts';
 import type { Match } from '../../inventory/match.ts';
+import { madeEarlyText } from '../../inventory/operators/members.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { counted } from '../../model/counted.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { renamedSetLines } from './earlier-names.ts';
@@ -72,10 +74,16 @@ function goneText(contested: readonly Match[], snapshots: readonly CloudSnapshot
   return `drctl has found no volume, disk or snapshot of claim ${first.claim.namespace}/${first.claim.name}${more}. The run may stop there, until you name a volume or give that data up`;
 }
 
+interface Seen {
+  readonly survey: Survey;
+  readonly copies: readonly CloudSnapshot[];
+  readonly databases: readonly KubeObject[];
+}
+
 /** `volumes` and `snapshots` are all of the namespace. */
 export function blocked(
   found: readonly Match[],
-  { survey: { volumes }, copies: snapshots }: { readonly survey: Survey; readonly copies: readonly CloudSnapshot[] },
+  { survey: { volumes }, copies: snapshots, databases }: Seen,
   situation: Situation,
   all: readonly Match[],
 ): Planned {
@@ -90,6 +98,7 @@ export function blocked(
   // which volume is new, that time tells for all claims at once
   const isTimeless =
     situation.impactAt === undefined && contested.some(({ problems: [one] }) => one && TIMED.has(one.code));
+  const renewed = contested.flatMap(({ claim, live, setAside }) => (live && setAside[0] ? claim.name : []));
   const leaving = contested.filter(({ problems: [one] }) => one?.code === 'terminating').slice(0, AT_ONCE);
   return {
     effect: 'blocked',
@@ -102,6 +111,7 @@ export function blocked(
       stubborn && `The claims may not come back without your help: ${stubborn.text}`,
     ),
     next: [
+      ...databases.flatMap((one) => madeEarlyText(one, renewed) ?? []),
       ...renamedSetLines(contested),
       ...nextLines(
         isTimeless ? [SAY_IMPACT] : [],

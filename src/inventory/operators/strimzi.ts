@@ -22,7 +22,7 @@ export const strimzi: Operator = {
   harmOfOlder,
   byHand,
   ifMadeEarly:
-    'With KRaft it then has a new status.clusterId, which its old volumes refuse. Before its pods start, write back the id from meta.properties on these volumes',
+    'With KRaft it then has a new status.clusterId, which its old volumes refuse. Before its pods start, write back the id from meta.properties on these volumes. Its pools may also have other node ids now, and leave their old claims unused',
 };
 
 const PAUSE = 'strimzi.io/pause-reconciliation';

@@ -115,3 +115,16 @@ it('a chosen disk from the snapshot of another claim is told as a possible loss'
   const planned = await planIn(ebsRestore, { ...INPUT, choose: { 'data-db-0': 'vol-1' } }, world, told);
   expect(planned.lost).toContain('has the tags of claim shop/earlier');
 });
+
+it('a claim has a data source, and EC2 has made its disk from none', async () => {
+  const filled = {
+    ...claim,
+    spec: { ...(claim['spec'] as object), dataSource: { kind: 'VolumeSnapshot', name: 'one' } },
+  };
+  const world = {
+    objects: [namespaceObject(), nodeObject(), filled, volume(AFTER)],
+    volumes: [ec2Volume('vol-0', { createTime: AFTER, tags })],
+    snapshots: [ec2Snapshot('snap-1', 'vol-gone', { tags, startTime: BEFORE })],
+  };
+  expect(blockedBecause(await planIn(ebsRestore, INPUT, world, told))).toContain('--choose shop/data-db-0=snap-1');
+});
