@@ -1,5 +1,5 @@
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-import type { OwnVolume } from './candidate.ts';
+import type { OwnVolume, Use } from './candidate.ts';
 import { DISK_MADE_TAG } from './copies.ts';
 import { laterUses } from './dumped-uses.ts';
 import { isMadeAfter, isReleasedSince } from './lately.ts';
@@ -77,9 +77,13 @@ export function dataAgeOf(match: Match, known: Known): DataAge | undefined {
   };
 }
 
-/** A dump from before the incident start has this disk. */
-function isDumped({ pv }: OwnVolume, { claim }: Match): boolean {
-  return (pv.handle === undefined ? claim.uses?.byVolume.has(pv.name) : claim.uses?.byHandle.has(pv.handle)) === true;
+function usesOf({ pv }: OwnVolume, { claim: { uses } }: Match): readonly Use[] {
+  return (pv.handle === undefined ? uses?.byVolume.get(pv.name) : uses?.byHandle.get(pv.handle)) ?? [];
+}
+
+/** A dump from before the incident start has this disk. A manifest without times may have been written since. */
+function isDumped(own: OwnVolume, match: Match): boolean {
+  return usesOf(own, match).some(({ at }) => Number.isFinite(at));
 }
 
 function ofOldVolume(own: OwnVolume, match: Match, { impactAt }: Known): Age {
@@ -102,7 +106,8 @@ function ofOldVolume(own: OwnVolume, match: Match, { impactAt }: Known): Age {
   return { ...COMPLETE, source, text: 'still has its disk', ...(isAssumed && { isAssumed }) };
 }
 
-function ofNewVolume({ pv, cloud }: OwnVolume, { live }: Match, known: Known): Age {
+function ofNewVolume(own: OwnVolume, match: Match, known: Known): Age {
+  const [{ pv, cloud }, { live }] = [own, match];
   const made = live?.volumeName === pv.name ? live : undefined;
   const backup = pv.restoredFrom ?? made?.restoredFrom;
   const snapshot = known.snapshots.get(cloud?.snapshotId ?? '');
@@ -110,6 +115,9 @@ function ofNewVolume({ pv, cloud }: OwnVolume, { live }: Match, known: Known): A
   if (backup !== undefined) return { ...UNKNOWN, source: `backup ${backup}`, text: `is from backup ${backup}` };
   const from = cloud?.snapshotId ?? made?.dataSource;
   if (from !== undefined) return { ...UNKNOWN, source: from, text: `is from ${from}, whose time drctl cannot see` };
+  // static volumes from Git all come back in this way, and say nothing against each other
+  if (!cloud && usesOf(own, match).length > 0)
+    return { ...UNKNOWN, source: 'the manifests', text: 'has a volume whose manifest tells no age' };
   const source = pv.handle ?? pv.name;
   // somebody may have copied data onto it, but two new volumes say nothing against each other
   return cloud || isProvisioned(pv)

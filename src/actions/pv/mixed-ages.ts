@@ -31,7 +31,7 @@ export interface AgeVerdict {
 }
 
 /**
- * Older data on one claim can destroy the newer data of its database. This is the only place that compares them. It judges the volumes that
+ * Older data on one claim can destroy the newer data of its database. This is the only place that compares their ages. It judges the volumes that
  * the claims really get, and so it does not matter who made or chose these, or when.
  */
 export function mixedAges(namespace: string, seen: Seen, situation: Situation): AgeVerdict {

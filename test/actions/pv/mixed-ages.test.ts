@@ -180,6 +180,20 @@ it.each([[elastic], [kraft]])('%#: a database that asks for claims does not star
   expect(blockedBecause(planned)).toContain('would make new, empty ones');
 });
 
+it.each([
+  [[0], 1],
+  [[0, 1], 0],
+])('a person has written the manifests of the volumes of members %j', async (written, stops) => {
+  const wayOf = (at: number) => WAYS[written.includes(at) ? 'other driver, made by hand' : 'other driver'];
+  const manifests = written.map((at) => {
+    const name = `pgdata-db-${at}`;
+    return resource('v1 PersistentVolume', memberOf(name, wayOf(at), false).objects[0]?.['spec'] as JsonObject, name);
+  });
+  expect(
+    stopsOf(await plan([...zalando, ...manifests], { 'pgdata-db-0': wayOf(0), 'pgdata-db-1': wayOf(1) })),
+  ).toHaveLength(stops);
+});
+
 const set = (replicas: number, ...names: string[]) => [
   resource('apps/v1 StatefulSet', { replicas, volumeClaimTemplates: names.map((name) => ({ metadata: { name } })) }),
 ];
