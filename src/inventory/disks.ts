@@ -3,7 +3,7 @@ import { isDrctlError } from '../model/errors.ts';
 import type { Situation } from '../model/action.ts';
 import type { OwnCluster } from '../model/target.ts';
 import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-import { type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { claimFactsOf } from './claim.ts';
 import { isChosenFor } from './choices.ts';
 import { clusterNamesOf, diskOwnerOf, type ClusterNames, type DiskOwner } from './disk-owner.ts';
@@ -131,9 +131,10 @@ export async function snapshotsOfAnyCluster(
   pvs: readonly PvFacts[],
   world: Pick<ReadWorld, 'cloud' | 'kube'>,
   { endpoint, cluster }: Pick<DiskScope, 'endpoint' | 'cluster'>,
+  manifests: readonly KubeObject[] = [],
 ): Promise<OwnedSnapshot[]> {
   const { cloud } = world;
-  const named = await snapshotsByCsi(namespace, world.kube(endpoint), cloud);
+  const named = await snapshotsByCsi(namespace, world.kube(endpoint), cloud, manifests);
   const found = await withUntagged([...(await taggedSnapshots(namespace, cloud)), ...named], cloud);
   const ofHere = new Set(named.flatMap(({ id, volumeId, isCopied }) => (isCopied ? id : volumeId)));
   const own = await clusterNames(cloud, found, pvs, endpoint === 'cluster' ? cluster : undefined);
@@ -151,8 +152,10 @@ export async function snapshotsByCsi(
   namespace: string | undefined,
   kube: KubeReader,
   cloud: CloudReader,
+  manifests: readonly KubeObject[] = [],
 ): Promise<CloudSnapshot[]> {
-  const claims = claimsByContent((await csiObjects(namespace, kube)) ?? []);
+  const dumped = [...claimsByContent(manifests)].filter(([, claim]) => claim.namespace === namespace);
+  const claims = new Map([...dumped, ...claimsByContent((await csiObjects(namespace, kube)) ?? [])]);
   if (claims.size === 0) return [];
   const found = await cloud.snapshots({ ids: [...claims.keys()] }).catch((error: unknown) => {
     if (isDrctlError(error, 'NotConfigured')) return [];

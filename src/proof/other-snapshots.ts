@@ -58,6 +58,10 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
         )
       : undefined;
   }
+  if (Date.parse(newest.startTime) > Date.parse(disk.createTime))
+    return doubt(
+      `made at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is later, and of another volume of this claim`,
+    );
   // people give the time at which they noticed, or that of a second deletion
   const then =
     at.since === undefined ? 'say when it began with --incident-start' : 'it began earlier than --incident-start says';

@@ -9,7 +9,7 @@ it.each([
   [BEFORE, 'Bound', AFTER],
   [BEFORE, 'Released', '2026-11-20T09:30:00Z'],
 ])(
-  'it does not matter when the incident start is said: a volume of %s, %s since %s',
+  'an incident start that is said late gives the same proof: a volume of %s, %s since %s',
   async (creationTimestamp, phase, phaseSince) => {
     const pv = pvObject({ name: 'other', handle: 'vol-1', claim: 'shop/data-db-0', phase, phaseSince });
     const world = stillWorld({ objects: [{ ...pv, metadata: { ...pv.metadata, creationTimestamp } }] });

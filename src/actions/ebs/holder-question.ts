@@ -1,3 +1,4 @@
+import { ownerOf } from '../../inventory/match.ts';
 import type { Planned } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import type { Holder, Holders, Tie } from './holders.ts';
@@ -42,7 +43,7 @@ export function askWhichHolder(claims: readonly Holders[]): Planned | undefined 
 }
 
 /** The other questions know disks with tags or a PersistentVolume, or else one such disk and the known snapshots. */
-function isTangled({ all, gone }: Holders): boolean {
+function isTangled({ claim, all, gone }: Holders): boolean {
   const disks = all.flatMap((one) => ('disk' in one ? one : []));
   const snapshots = all.flatMap((one) => ('disk' in one ? [] : one));
   const tiedBy = (...ties: Tie[]): boolean => disks.some(({ by }) => ties.includes(by));
@@ -51,7 +52,13 @@ function isTangled({ all, gone }: Holders): boolean {
     return disks.length > 0 || snapshots.every(({ snapshot }) => snapshot.volumeId !== gone);
   const isTaken = disks.some(({ user }) => user !== undefined);
   if (snapshots.length === 0) return tiedBy('manifests') && (tiedBy('PersistentVolume') || isTaken);
+  // no later question sees a disk that only a dump ties to the claim
+  const isPassed = ({ by, disk }: (typeof disks)[number]): boolean =>
+    by === 'manifests' &&
+    ownerOf(disk) !== `${claim.namespace}/${claim.name}` &&
+    snapshots.some(({ snapshot }) => Date.parse(snapshot.startTime) > Date.parse(disk.createTime));
   return (
+    disks.some(isPassed) ||
     disks.length > 1 ||
     isTaken ||
     disks.some(({ by, disk }) => ['tags', 'late copy'].includes(by) && disk.snapshotId !== undefined)

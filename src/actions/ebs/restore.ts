@@ -15,7 +15,7 @@ import { lastBound } from '../../inventory/saved-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import { csiObjects } from '../../inventory/volume-snapshots.ts';
+import { claimsByContent, csiObjects } from '../../inventory/volume-snapshots.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -107,9 +107,11 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const snapshots = tagged.filter(({ owner }) => owner.is !== 'other');
   const copied = snapshots.flatMap(({ snapshot }) => claimIn(snapshot)?.name ?? []);
   const left = [...oldDisksIn(seen, situation).keys()];
-  const { claims, objects } = await wantedClaims(given, world, situation, (databases) =>
-    Promise.resolve(copied.filter((name) => !isReplacedMember(name, databases, left))),
-  );
+  const { claims, objects } = await wantedClaims(given, world, situation, (databases, manifests) => {
+    const dumped = [...claimsByContent(manifests).values()].filter((one) => one.namespace === given.namespace);
+    const names = [...copied, ...dumped.map(({ name }) => name)];
+    return Promise.resolve(names.filter((name) => !isReplacedMember(name, databases, left)));
+  });
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
   const open = withoutOldVolume(expected, seen, situation);

@@ -1,4 +1,6 @@
 import type { Match } from '../../inventory/match.ts';
+import { isProvisioned, isYounger } from '../../inventory/new-volumes.ts';
+import type { Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { otherDisks } from '../next.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
@@ -34,4 +36,12 @@ function goneText(count: number): string {
   return count === 1
     ? '1 claim is gone, or on no volume. Its OLD volume is still there'
     : `${count} claims are gone, or on no volume. Their OLD volumes are still there`;
+}
+
+/** Without a cloud nobody can tell here whether these are empty. They were restored, or a person has given up what they had. */
+export function youngText(matches: readonly Match[], situation: Situation): string {
+  const young = matches.filter(
+    ({ own, claim }) => own && claim.chosen === undefined && isYounger(own, situation) && isProvisioned(own.pv),
+  );
+  return young.length === 0 ? '' : `; of these volumes, ${young.length} may be new and empty`;
 }

@@ -18,7 +18,7 @@ import { untriedText } from '../../inventory/operators/index.ts';
 import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
-import { isProvisioned, isRestored, isYounger } from '../../inventory/new-volumes.ts';
+import { isRestored } from '../../inventory/new-volumes.ts';
 import { doubtsAbout } from './doubtful-disks.ts';
 import { blockedBy } from './other-clusters.ts';
 import {
@@ -54,7 +54,7 @@ import { refusedDeletions } from './refused-deletions.ts';
 import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
-import { whyRebind } from './rebind-texts.ts';
+import { whyRebind, youngText } from './rebind-texts.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
 
 const input = z
@@ -199,7 +199,9 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
       isAdopted ||
       (!only && matches.some(({ own, live }) => !live && own?.cloud && isRestored(own.cloud, situation))) ||
       matches.some((match) => isIdle(match, situation) || match.candidates.length === 0)
-        ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation)).map(({ snapshot }) => snapshot)
+        ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation, objects)).map(
+            ({ snapshot }) => snapshot,
+          )
         : [],
     ...(!only && { origins: await originsOf(matches, world.cloud, situation.impactAt) }),
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),
@@ -344,14 +346,6 @@ function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned 
     because: `no claim of namespace ${given.namespace} is named by ${given.manifests ?? 'the input'}`,
     next: [waitingText(survey, seen.databases), `see what survived: drctl volumes --namespace ${given.namespace}`],
   };
-}
-
-/** Without a cloud nobody can tell here whether these are empty. They were restored, or a person has given up what they had. */
-function youngText(matches: readonly Match[], situation: Situation): string {
-  const young = matches.filter(
-    ({ own, claim }) => own && claim.chosen === undefined && isYounger(own, situation) && isProvisioned(own.pv),
-  );
-  return young.length === 0 ? '' : `; of these volumes, ${young.length} may be new and empty`;
 }
 
 function namespaceOf({ kind, metadata }: KubeObject): string | undefined {

@@ -83,7 +83,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     // a disk that a restore has made has no snapshot of its own
     const look = [snapshotsLine([own?.pv.handle ?? 'vol-…']), snapshotsOf(claim.namespace)];
     const name = own?.pv.name ?? 'NAME';
-    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it in the folder of the manifests, and later resume with --accept-definition: kubectl get pv ${name} -o yaml > ${name}.yaml`;
+    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it in the folder of the manifests, and later resume with --accept-definition and --because: kubectl get pv ${name} -o yaml > ${name}.yaml`;
     if (!live || live.terminating) return [...look, save, `if the disk is gone for good: ${drop}`];
     return [
       ...look,

@@ -58,7 +58,7 @@ export async function wantedClaims(
   given: Wanted,
   world: ReadWorld,
   situation: Situation,
-  awaitedFor: (databases: readonly KubeObject[]) => Promise<readonly string[]>,
+  awaitedFor: (databases: readonly KubeObject[], objects: readonly KubeObject[]) => Promise<readonly string[]>,
   alsoIn: (objects: readonly KubeObject[]) => readonly string[] = () => [],
 ): Promise<WantedClaims> {
   const files = given.manifests === undefined ? [] : await readManifests(world, given.manifests, situation.baseDir);
@@ -66,7 +66,7 @@ export async function wantedClaims(
   const databases = objects.filter(
     (one) => operatorOf(one) && (one.metadata.namespace ?? given.namespace) === given.namespace,
   );
-  const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases) : [];
+  const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases, objects) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
   const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint));
   const uses = usesIn(

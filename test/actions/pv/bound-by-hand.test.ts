@@ -128,3 +128,17 @@ it('a claim has a data source, and EC2 has made its disk from none', async () =>
   };
   expect(blockedBecause(await planIn(ebsRestore, INPUT, world, told))).toContain('--choose shop/data-db-0=snap-1');
 });
+
+it.each([
+  ['2026-11-19T00:00:00Z', {}, 'blocked'],
+  ['2026-11-19T00:00:00Z', ec2VolumeFor('', 'earlier').tags, 'blocked'],
+  ['2026-01-01T00:00:00Z', {}, 'satisfied'],
+])('only a dump names the disk, and the claim has a snapshot of another one, of %s', async (startTime, own, effect) => {
+  const world = {
+    objects: [namespaceObject(), nodeObject()],
+    volumes: [ec2Volume('vol-0', { createTime: BEFORE, tags: own })],
+    snapshots: [ec2Snapshot('snap-1', 'vol-gone', { tags, startTime })],
+    files: [{ path: '/m/pv.json', text: JSON.stringify(volume(BEFORE)) }],
+  };
+  expect((await planIn(ebsRestore, { ...INPUT, manifests: '/m' }, world, told)).effect).toBe(effect);
+});

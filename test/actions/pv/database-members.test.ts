@@ -95,3 +95,27 @@ it('the plan of ebs/restore warns that a snapshot of Velero can expire', async (
 it.each([CNPG, ZALANDO])('a %s without any volume stops the step where nothing else has a claim', async (type) => {
   expect(blockedBecause(await planIn(pvRebind, INPUT, world([resource(type, 'db')], [])))).toContain('new, empty ones');
 });
+
+it.each([
+  [CNPG, 'db-1', 'db-2', pvRebind, 'db-1 has the newest snapshot'],
+  [CRUNCHY, 'db-a-aaaa-pgdata', 'db-a-bbbb-pgdata', ebsRestore, 'snap-db-a-aaaa-pgdata'],
+])('only a dumped VolumeSnapshot tells of a member of a %s', async (type, gone, left, step, text) => {
+  const CSI = 'snapshot.storage.k8s.io/v1 VolumeSnapshot';
+  const manifests = [
+    resource(type, 'db', { instances: [{ name: 'a' }] }),
+    {
+      ...resource(CSI, 'one', { source: { persistentVolumeClaimName: gone } }),
+      status: { boundVolumeSnapshotContentName: 'one' },
+    },
+    {
+      ...resource(`${CSI}Content`, 'one', {
+        driver: 'ebs.csi.aws.com',
+        volumeSnapshotRef: { namespace: 'shop', name: 'one' },
+      }),
+      status: { snapshotHandle: `snap-${gone}` },
+    },
+  ];
+  const still = world(manifests, [left], [gone]);
+  const snapshots = still.snapshots.map((one) => ({ ...one, tags: {} }));
+  expect(JSON.stringify(await planIn(step, INPUT, { ...still, snapshots }, { impactAt }))).toContain(text);
+});
