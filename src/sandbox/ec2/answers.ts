@@ -77,7 +77,7 @@ export function instanceAnswer(store: CloudStore, instance: InstanceRecord): Xml
   const attached = store.volumes().filter(({ attachment }) => attachment?.instance === instance.id);
   return {
     instanceId: instance.id,
-    instanceState: { code: stateCodes[instance.state], name: instance.state },
+    instanceState: instanceStateAnswer(instance.state),
     privateDnsName: instance.privateDnsName,
     instanceType: instance.type,
     launchTime: timeOf(instance.launchedAt),
@@ -101,3 +101,7 @@ const tagSet = (tags: Record<string, string>): Xml => set(Object.entries(tags).m
 
 /** The low byte of the state code, as the reference of InstanceState lists it. */
 const stateCodes = { pending: 0, running: 16, 'shutting-down': 32, terminated: 48, stopping: 64, stopped: 80 };
+
+export function instanceStateAnswer(state: InstanceRecord['state']): Xml {
+  return { code: stateCodes[state], name: state };
+}

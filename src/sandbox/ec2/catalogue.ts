@@ -1,4 +1,5 @@
 import type { Ec2Action } from './action.ts';
+import { instanceActions } from './actions/instances.ts';
 import { placeActions } from './actions/places.ts';
 import { snapshotActions } from './actions/snapshots.ts';
 import { tagActions } from './actions/tags.ts';
@@ -10,4 +11,5 @@ export const ec2Actions: Readonly<Record<string, Ec2Action>> = {
   ...snapshotActions,
   ...tagActions,
   ...placeActions,
+  ...instanceActions,
 };
