@@ -81,11 +81,18 @@ function siblingsOf(cluster: KubeObject, claim: string): string[] {
 
 /** The operator takes one claim for each replica of an instance set. It does not look at their data. */
 function groupsOf(cluster: KubeObject, claims: readonly string[]): MemberGroup[] {
-  return listAt(cluster, 'spec', 'instances').map((set) => ({
+  const sets = listAt(cluster, 'spec', 'instances').map((set) => ({
     name: `instance set ${textAt(set, 'name') ?? '00'}`,
     wanted: numberAt(set, 'replicas') ?? 1,
     members: claims.filter((one) => isData(cluster, one) && setOf(cluster, one) === set).map((one) => [one]),
   }));
+  // the operator mounts only the tablespaces that the manifest has
+  const unmounted = claims.filter(
+    (one) =>
+      roleOf(cluster, one) === 'tablespace' &&
+      !siblingsOf(cluster, one.replace(/[^-]+-tablespace$/, 'pgdata')).includes(one),
+  );
+  return [...sets, { name: 'other tablespaces', wanted: 0, members: unmounted.map((one) => [one]) }];
 }
 
 function storageOf(cluster: KubeObject, claim: string): Storage | undefined {

@@ -2,13 +2,14 @@ import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { operatorOf } from './index.ts';
 
-/** Of these claims of a database, those for which its resource has no member, or among which its operator would pick. */
+/** Of these claims of a database, those for which its resource has no member or no volume, or among which its operator would pick. */
 export function surplusOf(
   database: KubeObject,
   claims: readonly string[],
   beside: readonly KubeObject[] = [],
 ): string[] {
-  const { groupsOf, allClaimsOf } = operatorOf(database) ?? {};
+  const { groupsOf, allClaimsOf, adoption } = operatorOf(database) ?? {};
+  if (adoption) return claims.filter((one) => !adoption.claimsOf(database, adoption.memberOf(one)).includes(one));
   if (groupsOf)
     return groupsOf(database, claims, beside).flatMap(({ wanted, members }) =>
       members.length > wanted ? members.flat() : [],

@@ -50,6 +50,7 @@ async function unready(
 
 it.each([
   ['Crunchy with a disk of an earlier life', crunchy({ name: 'a' }), ['db-a-aaaa-pgdata', 'db-a-bbbb-pgdata']],
+  ['Crunchy with fewer tablespaces', crunchy({ name: 'a' }), ['db-a-aaaa-pgdata', 'db-a-aaaa-big-tablespace']],
   ['Zalando with fewer members', zalando(1), ['pgdata-db-0', 'pgdata-db-1']],
   ['Elastic with fewer members', elastic('hot', 1), [`${ES}-hot-0`, `${ES}-hot-1`]],
   ['Elastic with another nodeSet', elastic('hot', 1), [`${ES}-hot-0`, `${ES}-default-0`]],
@@ -261,4 +262,13 @@ it('a member of CloudNativePG does not start without its log', () => {
   const database = resource('postgresql.cnpg.io/v1 Cluster', { walStorage: {} });
   expect(misfitOf(database, ['db-1'], [])?.because).toContain('lacks db-1-wal');
   expect(misfitOf(database, ['db-1', 'db-1-wal'], [])).toBeUndefined();
+});
+
+it.each([
+  ['db-1-wal', { walStorage: {} }],
+  ['db-1-tbs-very-cold', { tablespaces: [{ name: 'very_cold' }] }],
+])('CloudNativePG is not made until its manifest has a place for %s', (claim, spec) => {
+  const misfit = (given: JsonObject) => misfitOf(resource('postgresql.cnpg.io/v1 Cluster', given), ['db-1', claim], []);
+  expect(misfit({})?.because).toContain(`claims ${claim}.`);
+  expect(misfit(spec)).toBeUndefined();
 });
