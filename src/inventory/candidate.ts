@@ -12,6 +12,8 @@ export interface Use {
   readonly volume: string;
   /** Undefined where only the claim was dumped. */
   readonly handle: string | undefined;
+  /** Only a snapshot tells of it. No dump has its PersistentVolume, so `volume` is its handle. */
+  readonly isBare?: true;
   /** In ms since 1970. The claim may have stayed there for longer. Infinity where the manifest has no times: it may be the latest. */
   readonly at: number;
 }

@@ -64,30 +64,35 @@ function pairsIn(objects: readonly KubeObject[], fallback: string): [claim: stri
   return all.map(({ namespace, name, volume }) => [`${namespace}/${name}`, volume]);
 }
 
-/**
- * The PersistentVolumes in the manifests that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
- * With `unpaired`, also those that are tied to no claim: a claim of any namespace may find them by their labels.
- * None where the manifests cannot be read: protection does not wait for them, and the steps that need them say so.
- */
-export async function dumpedVolumesOf(
-  { namespace, manifests }: { readonly namespace?: string | undefined; readonly manifests?: string | undefined },
+/** The manifests, and what runs have saved. Manifests that cannot be read are left out: protection does not wait, and later steps say so. */
+export async function dumpedObjects(
+  manifests: string | undefined,
   world: ReadWorld,
-  situation: Pick<Situation, 'baseDir' | 'choices' | 'saved'>,
-  { unpaired = false } = {},
-): Promise<PvFacts[]> {
-  if (namespace === undefined) return [];
-  const { baseDir, choices } = situation;
+  situation: Pick<Situation, 'baseDir' | 'saved'>,
+): Promise<KubeObject[]> {
   const files =
     manifests === undefined
       ? []
-      : await readManifests(world, manifests, baseDir).catch((error: unknown) => {
+      : await readManifests(world, manifests, situation.baseDir).catch((error: unknown) => {
           if (isDrctlError(error)) return [];
           throw error;
         });
-  const objects = withSaved(
+  return withSaved(
     files.map(({ object }) => object),
     situation,
   );
+}
+
+/**
+ * The PersistentVolumes among the objects that are for claims of the namespace, whatever their phase, or that a person has chosen for one.
+ * With `unpaired`, also those that are tied to no claim: a claim of any namespace may find them by their labels.
+ */
+export function dumpedVolumesOf(
+  namespace: string,
+  objects: readonly KubeObject[],
+  { choices }: Pick<Situation, 'choices'>,
+  { unpaired = false } = {},
+): PvFacts[] {
   const named = new Set(
     dumpedClaimsIn(objects, namespace).flatMap((one) => (one.namespace === namespace ? one.volume : [])),
   );

@@ -3,7 +3,8 @@ import type { OwnVolume, Use, Uses } from './candidate.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
 import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
-import { isDisk } from './volume-handle.ts';
+import { ec2VolumeIdOf, isDisk } from './volume-handle.ts';
+import { snapshotSourcesIn } from './volume-snapshots.ts';
 
 /** Which claim had which volume before the incident start, by all dumps. `fallback` is the namespace of a claim whose manifest has none. */
 export function usesIn(objects: readonly KubeObject[], fallback: string, impactAt: string | undefined): Uses {
@@ -29,7 +30,15 @@ export function usesIn(objects: readonly KubeObject[], fallback: string, impactA
     const at = creationTimestamp ? timeOf(creationTimestamp, impactAt) : Infinity;
     return [{ claim: `${namespace}/${name}`, volume, handle: handles.get(volume), at }];
   });
-  const all = [...ofVolumes, ...ofClaims].filter(({ at }) => at > 0);
+  const names = new Map(volumes.map(({ name, handle }) => [handle, name]));
+  const ofSnapshots = snapshotSourcesIn(objects, fallback).map(({ namespace, claim, handle, time }): Use => ({
+    claim: `${namespace}/${claim}`,
+    volume: names.get(handle) ?? handle,
+    handle,
+    at: time ? timeOf(time, impactAt) : Infinity,
+    ...(!names.has(handle) && { isBare: true }),
+  }));
+  const all = [...ofVolumes, ...ofClaims, ...ofSnapshots].filter(({ at }) => at > 0);
   // a dump without a claim tells the format too, and that of the last use wins
   const formatted = volumes.filter(formatOf).toSorted((a, b) => lastUseOf(a, impactAt) - lastUseOf(b, impactAt) || 0);
   return {
@@ -88,6 +97,11 @@ export function laterUses(
   const until = Math.max(boundAt(pv, impactAt), timeOf(cloud?.createTime, impactAt), ...own.filter(Number.isFinite));
   const later = uses.filter((one) => !isOwn(one) && one.at >= until).toSorted((a, b) => b.at - a.at);
   return later.filter((one) => later.find(({ volume }) => volume === one.volume) === one);
+}
+
+/** What `--choose` takes for that volume. Undefined where too little is known to make its PersistentVolume. */
+export function choiceOf({ volume, handle, isBare }: Use): string | undefined {
+  return ec2VolumeIdOf(handle) ?? (handle === undefined || isBare ? undefined : volume);
 }
 
 /** A sentence without its full stop. */

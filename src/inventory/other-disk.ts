@@ -2,10 +2,10 @@ import { commandLine } from '../model/quote.ts';
 import { retainLine } from '../model/retain-line.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { formatOf, laterUses, laterUseText } from './dumped-uses.ts';
+import { choiceOf, formatOf, laterUses, laterUseText } from './dumped-uses.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isProvisioned, isYounger } from './new-volumes.ts';
-import { ec2VolumeIdOf, isDisk } from './volume-handle.ts';
+import { isDisk } from './volume-handle.ts';
 
 /**
  * The manifests have the PersistentVolume of a claim under its name, and on another disk. Somebody may have restored the data there, and
@@ -51,12 +51,12 @@ export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt:
   const later = laterUses(name, own, claim.uses, impactAt);
   if (!later[0]) return [];
   const others = later.filter((one) => one.claim === name);
-  const next = (others.length > 0 ? others : [{ volume: 'another volume', handle: undefined }]).map(
-    ({ volume, handle }) =>
-      handle === undefined
-        ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
-        : `if ${volume} is right: --choose ${name}=${ec2VolumeIdOf(handle) ?? volume}`,
-  );
+  const lineFor = (volume: string, choice?: string): string =>
+    choice === undefined
+      ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
+      : `if ${volume} is right: --choose ${name}=${choice}`;
+  const next =
+    others.length > 0 ? others.map((one) => lineFor(one.volume, choiceOf(one))) : [lineFor('another volume')];
   const text = laterUseText(name, own.pv.name, later[0]);
   return [
     {

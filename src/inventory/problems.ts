@@ -1,5 +1,6 @@
 import { MOVED_TAGS, OWNER_TAGS } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
+import { retainLine } from '../model/retain-line.ts';
 import {
   type Candidate,
   type ExpectedClaim,
@@ -132,13 +133,26 @@ function notFree(chosen: string, { namespace, from }: ExpectedClaim, { volumes, 
     isEarlier || by.namespace === namespace
       ? [
           look,
-          `${isEarlier ? 'to move the data' : 'if it is on the wrong disk, or was replaced by this claim'}, ${free}`,
+          ...keepingObject(
+            held,
+            `${isEarlier ? 'to move the data' : 'if it is on the wrong disk, or was replaced by this claim'}, ${free}`,
+          ),
         ]
       : [
           look,
           'if that is data of another application, choose another volume, or one that is made from a snapshot of it',
         ];
   return { code: 'held', text, next };
+}
+
+/** A PersistentVolume that is being deleted goes with its claim (fact 43). The saved one must have policy Retain, or it deletes the disk when it is back. */
+function keepingObject({ name, terminating }: PvFacts, deletion: string): string[] {
+  if (!terminating) return [deletion];
+  return [
+    `${name} is being deleted, and goes with that claim. Save it first: ${retainLine(name)} && kubectl get pv ${name} -o yaml > ${name}.yaml`,
+    deletion,
+    `once ${name} is gone, make it again: kubectl create -f ${name}.yaml`,
+  ];
 }
 
 /** Why a disk that has the claim's tags is not simply its own. */

@@ -1,5 +1,6 @@
 import { isForbidden, type KubeObject, type KubeReader } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
+import { normaliseHandle } from './volume-handle.ts';
 
 export const CONTENT = { apiVersion: 'snapshot.storage.k8s.io/v1', kind: 'VolumeSnapshotContent' };
 
@@ -35,22 +36,51 @@ function refOf(content: KubeObject, field: string): string | undefined {
 }
 
 /**
- * By the id in EC2: the claim of which a VolumeSnapshot was taken. One that was made again under its name has another uid, and says nothing about
- * an older content (kubernetes.io/docs/concepts/storage/volume-snapshots).
+ * Finds the claim of which a content was taken. A VolumeSnapshot that was made again under its name has another uid, and says nothing about an
+ * older content (kubernetes.io/docs/concepts/storage/volume-snapshots). `fallback` is the namespace of one whose manifest has none.
  */
-export function claimsOfContents(namespace: string, objects: readonly KubeObject[]): Map<string, string> {
+function claimFinder(objects: readonly KubeObject[], fallback: string): (content: KubeObject) => string | undefined {
   const snapshots = Map.groupBy(
-    objects.filter(
-      ({ kind, metadata }) => kind === 'VolumeSnapshot' && (metadata.namespace ?? namespace) === namespace,
-    ),
-    ({ metadata }) => metadata.name,
+    objects.filter(({ kind }) => kind === 'VolumeSnapshot'),
+    ({ metadata: { namespace = fallback, name } }) => `${namespace}/${name}`,
   );
+  return (content) => {
+    const own = snapshots
+      .get(`${refOf(content, 'namespace') ?? ''}/${refOf(content, 'name') ?? ''}`)
+      ?.find(({ metadata: { uid } }) => uid === undefined || uid === (refOf(content, 'uid') ?? uid));
+    return textAt(own, 'spec', 'source', 'persistentVolumeClaimName');
+  };
+}
+
+/** A snapshot shows on which volume a claim was. */
+interface SnapshotSource {
+  readonly namespace: string;
+  readonly claim: string;
+  /** As `normaliseHandle` writes it. */
+  readonly handle: string;
+  /** RFC 3339. Undefined where the manifest has no times. */
+  readonly time: string | undefined;
+}
+
+/** Of all drivers and namespaces. `fallback` is the namespace of a VolumeSnapshot whose manifest has none. */
+export function snapshotSourcesIn(objects: readonly KubeObject[], fallback: string): SnapshotSource[] {
+  const claimOf = claimFinder(objects, fallback);
+  return objects
+    .filter(({ kind }) => kind === CONTENT.kind)
+    .flatMap((content) => {
+      const [namespace = '', claim] = [refOf(content, 'namespace'), claimOf(content)];
+      const handle = textAt(content, 'spec', 'source', 'volumeHandle');
+      const [driver = '', time] = [textAt(content, 'spec', 'driver'), content.metadata.creationTimestamp];
+      return claim && handle ? { namespace, claim, handle: normaliseHandle(driver, handle), time } : [];
+    });
+}
+
+/** By the id in EC2: the claim of which a VolumeSnapshot was taken. */
+export function claimsOfContents(namespace: string, objects: readonly KubeObject[]): Map<string, string> {
+  const claimOf = claimFinder(objects, namespace);
   return new Map(
     [...contentsOf(namespace, objects)].flatMap(([id, content]) => {
-      const own = snapshots
-        .get(refOf(content, 'name') ?? '')
-        ?.find(({ metadata: { uid } }) => uid === undefined || uid === (refOf(content, 'uid') ?? uid));
-      const claim = textAt(own, 'spec', 'source', 'persistentVolumeClaimName');
+      const claim = claimOf(content);
       return claim === undefined ? [] : [[id, claim] as const];
     }),
   );

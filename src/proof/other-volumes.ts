@@ -1,9 +1,8 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
-import { laterUses, laterUseText } from '../inventory/dumped-uses.ts';
+import { choiceOf, laterUses, laterUseText } from '../inventory/dumped-uses.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { isMadeAfter } from '../inventory/lately.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
-import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { Finding } from '../model/proof.ts';
 import { diskOf, type Indexed, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
@@ -39,11 +38,7 @@ export function besideLater(claim: ClaimFacts, pv: PvFacts, at: Indexed): Findin
   });
   const cloud = at.disks?.get(diskOf(pv));
   const [later] = laterUses(name, { pv, ...(cloud && { cloud }) }, at.uses, at.since);
-  if (later)
-    return doubt(
-      laterUseText(name, pv.name, later),
-      later.claim === name && later.handle !== undefined ? (ec2VolumeIdOf(later.handle) ?? later.volume) : undefined,
-    );
+  if (later) return doubt(laterUseText(name, pv.name, later), later.claim === name ? choiceOf(later) : undefined);
   const bare = at.bare.get(claim.name)?.[0]?.disk;
   return bare && cloud && isMadeAfter(bare.createTime, cloud.createTime)
     ? doubt(`${pv.name} may have old data: the newer disk ${bare.id} has the tags of claim ${name} too`, bare.id)

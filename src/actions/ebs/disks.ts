@@ -29,7 +29,10 @@ export function withoutDisks(
     return {
       effect: 'blocked',
       because: `${none}, and none was made for its claims${doubts}`,
-      next: [SEE_DISKS, 'if all disks are gone, leave this step out: --skip STEP --because "…"'],
+      next: [
+        SEE_DISKS,
+        'if all disks are gone, leave this step out. It then does nothing for a disk that you find later: --skip STEP --because "…"',
+      ],
       evidence,
     };
   return { effect: 'satisfied', because: `${none}${doubts}`, mind: uncopiedText(drivers) };

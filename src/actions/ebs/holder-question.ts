@@ -7,7 +7,7 @@ const TIES: Readonly<Record<Tie, string>> = {
   PersistentVolume: 'its PersistentVolume is Released',
   manifests: 'the manifests name it',
   tags: 'it has the tags of the claim',
-  snapshot: 'a snapshot of it has the tags of the claim',
+  snapshot: 'a snapshot of the claim was taken of it',
   copy: 'somebody copied data of the claim to it',
   'volume name': 'it was made as the PersistentVolume that the manifest of the claim names',
   'late copy': 'somebody made it after the incident start, perhaps for another cluster',
@@ -88,7 +88,7 @@ function whyOf({ all, gone }: Holders, of: string): string {
 }
 
 function newestFirst({ all }: Holders): Holder[] {
-  return all.toSorted((a, b) => timeOf(b).localeCompare(timeOf(a)));
+  return all.toSorted((a, b) => Date.parse(timeOf(b)) - Date.parse(timeOf(a)));
 }
 
 function idOf(one: Holder): string {
@@ -96,14 +96,15 @@ function idOf(one: Holder): string {
 }
 
 function timeOf(one: Holder): string {
-  return `${('disk' in one ? one.disk.createTime : one.snapshot.startTime).slice(0, 16)}Z`;
+  return 'disk' in one ? one.disk.createTime : one.snapshot.startTime;
 }
 
 function textOf(one: Holder): string {
   const { clusters } = 'disk' in one ? one.disk : one.snapshot;
+  const time = `${timeOf(one).slice(0, 16)}Z`;
   const cluster = clusters.length === 0 ? '' : `; cluster ${clusters.join(' and ')}`;
-  if (!('disk' in one)) return `taken ${timeOf(one)} of ${one.snapshot.volumeId}, which is gone${cluster}`;
+  if (!('disk' in one)) return `taken ${time} of ${one.snapshot.volumeId}, which is gone${cluster}`;
   const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
   const user = one.user === undefined ? '' : `, but ${one.user} has used it`;
-  return `made ${timeOf(one)}${from}; ${TIES[one.by]}${user}${cluster}`;
+  return `made ${time}${from}; ${TIES[one.by]}${user}${cluster}`;
 }

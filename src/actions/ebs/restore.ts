@@ -374,7 +374,9 @@ function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation:
   if (!chosen?.cloud || situation.impactAt === undefined) return [];
   const [later] = rivalsOf(chosen, claim, snapshots, situation);
   return later
-    ? [`${later.id} may have newer data of ${claim.namespace}/${claim.name} than the volume that was chosen`]
+    ? [
+        `${later.id} may have newer data of ${claim.namespace}/${claim.name} than the volume that was chosen. It was taken of ${later.volumeId}`,
+      ]
     : [];
 }
 

@@ -7,9 +7,8 @@ import {
   snapshotsOfNamespace,
   type Disk,
   type NamespaceDisks,
-  type OwnedSnapshot,
 } from '../../inventory/disks.ts';
-import { dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
+import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -23,6 +22,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { CHANGE_TAG, snapshotVolume } from '../../changes/index.ts';
+import { snapshotSourcesIn } from '../../inventory/volume-snapshots.ts';
 import { diskReads, doubtsEvidence, doubtsOf, uncopiedText, withoutDisks } from './disks.ts';
 import { snapshotsLine } from '../next.ts';
 
@@ -58,8 +58,8 @@ type Input = z.infer<typeof input>;
 interface Seen extends NamespaceDisks {
   /** Snapshots of these volumes that carry this step's address. */
   readonly snapshots: readonly CloudSnapshot[];
-  /** Where the namespace has no volume any more: what was taken of its volumes before. */
-  readonly left: readonly OwnedSnapshot[];
+  /** Where the namespace has no volume any more: how many snapshots of its volumes are left. */
+  readonly left: number;
   readonly now: number;
 }
 
@@ -83,33 +83,52 @@ export const ebsSnapshot = defineAction<ReadWorld, Input, Seen>({
 });
 
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
+  const named = await namedDisks(given, world, situation);
   const found = await (given.volumes
     ? disksById(given.volumes, world, only)
-    : withNamed(given, world, situation, only));
+    : withNamed(given, named, world, situation, only));
   const ids = found.disks.flatMap(({ volume, owner }) => (owner.is === 'other' ? [] : volume.id));
   // in the address of a step anything may stand, and EC2 takes `*` and `?` in the value of a filter for wildcards
   const ours = ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids, tagged: STEP_TAG });
   const snapshots = ours.filter(({ tags }) => tags[STEP_TAG] === stepOf(situation));
   const isEmpty = found.disks.length + found.gone.length + found.drivers.length === 0 && !only;
-  const left =
-    isEmpty && given.namespace !== undefined ? await snapshotsOfNamespace(given.namespace, [], world, situation) : [];
+  const left = isEmpty ? await snapshotsLeft(given, named, world, situation) : 0;
   return { ...found, snapshots, left, now: targetTime(world) };
 }
 
-/** Those of the namespace, and those without its tags that a person has chosen for a claim, or a PersistentVolume in the manifests names. */
+/** Ids of disks that may have no tags: a person has chosen them for a claim, or a PersistentVolume or a snapshot in the manifests names them. */
+async function namedDisks({ namespace, manifests }: Input, world: ReadWorld, situation: Situation): Promise<string[]> {
+  if (namespace === undefined) return [];
+  const objects = await dumpedObjects(manifests, world, situation);
+  const dumped = [
+    ...dumpedVolumesOf(namespace, objects, situation, { unpaired: true }),
+    ...snapshotSourcesIn(objects, namespace).filter((one) => one.namespace === namespace),
+  ];
+  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];
+  return [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))];
+}
+
+async function snapshotsLeft(
+  { namespace = '' }: Input,
+  named: readonly string[],
+  world: ReadWorld,
+  situation: Situation,
+): Promise<number> {
+  const tagged = await snapshotsOfNamespace(namespace, [], world, situation);
+  const others = named.length === 0 ? [] : await world.cloud.snapshots({ from: named });
+  return new Set([...tagged.map(({ snapshot }) => snapshot), ...others].map(({ id }) => id)).size;
+}
+
 async function withNamed(
-  { namespace = '', manifests }: Input,
+  { namespace = '' }: Input,
+  named: readonly string[],
   world: ReadWorld,
   situation: Situation,
   only?: readonly string[],
 ): Promise<NamespaceDisks> {
-  const [found, dumped] = await Promise.all([
-    disksOfNamespace(namespace, world, situation, only),
-    dumpedVolumesOf({ namespace, manifests }, world, situation, { unpaired: true }),
-  ]);
+  const found = await disksOfNamespace(namespace, world, situation, only);
   const known = new Set(found.disks.map(({ volume }) => volume.id));
-  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];
-  const ids = [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))].filter((id) => !known.has(id));
+  const ids = named.filter((id) => !known.has(id));
   if (!ids.some((id) => only?.includes(id) ?? true)) return found;
   return { ...found, disks: [...found.disks, ...(await disksById(ids, world, only)).disks] };
 }
@@ -135,10 +154,10 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     'cluster unknown, snapshotted all the same',
   );
   const near = disks.filter(({ owner }) => owner.is !== 'other');
-  if (near.length + gone.length === 0 && seen.left.length > 0)
+  if (near.length + gone.length === 0 && seen.left > 0)
     return {
       effect: 'satisfied',
-      because: `no volume of ${given.namespace ?? ''} is left; EC2 has ${counted(seen.left.length, 'snapshot')} of them`,
+      because: `no volume of ${given.namespace ?? ''} is found; EC2 has ${counted(seen.left, 'snapshot')} of them`,
     };
   if (near.length + gone.length === 0)
     return withoutDisks(given.namespace ?? '', drivers, doubts, doubtsEvidence(disks));

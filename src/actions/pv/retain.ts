@@ -8,7 +8,7 @@ import {
   snapshotsOfNamespace,
 } from '../../inventory/disks.ts';
 import { isChosenFor } from '../../inventory/choices.ts';
-import { dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
+import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { evidenceOf, inventoryOf } from '../../inventory/inventory.ts';
 import { toSave, withSaved } from '../../inventory/saved-volumes.ts';
@@ -144,7 +144,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     gone,
     loose: there.size > 0 ? 0 : disks.length,
     snapshots: isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace) : [],
-    dumped: isAllGone ? (await dumpedVolumesOf(given, world, situation)).length : 0,
+    dumped:
+      isAllGone && given.namespace !== undefined
+        ? dumpedVolumesOf(given.namespace, await dumpedObjects(given.manifests, world, situation), situation).length
+        : 0,
     volumes: again ? volumes.filter(({ name }) => again.has(name)) : volumes,
     missing: (only ? [] : (given.names ?? [])).filter((name) => !there.has(name)),
     again: only !== undefined,

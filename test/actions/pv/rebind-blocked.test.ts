@@ -369,3 +369,10 @@ it('claims that are Bound and have no manifest are not called bare disks', async
   );
   expect(blockedBecause(planned)).toContain('these claims are Bound, and no manifest has them: data-kafka-0');
 });
+
+it('a chosen volume that would go with the claim that holds it is saved first', async () => {
+  const held = pvObject({ name: 'pv-9', handle: 'vol-9', claim: 'shop/other', phase: 'Bound', terminating: true });
+  const given = { ...input, choose: { 'data-kafka-0': 'pv-9' } };
+  const planned = await planIn(pvRebind, given, { objects: [...around, pvObject(), held], noCloud: true });
+  expect(JSON.stringify(planned)).toMatch(/Retain.*> pv-9.yaml.*delete pvc other.*create -f pv-9.yaml/);
+});
