@@ -1,5 +1,6 @@
+import { CASCADING } from '../model/cascade.ts';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
-import { applicationTargetOf, CASCADING, destinationText, sourcesText } from './application.ts';
+import { applicationTargetOf, destinationText, sourcesText } from './application.ts';
 import { plainOf } from './deploying.ts';
 import { labelOf } from './deployments.ts';
 import {

@@ -1,5 +1,6 @@
 import { normalize } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
+import { isCascadeFinalizer } from '../model/cascade.ts';
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import { isFalse, isTrue, mapOf, textOf } from './spelled.ts';
 
@@ -20,10 +21,6 @@ export interface ApplicationSource {
   readonly targetRevision: string;
 }
 
-/** Argo CD deletes what an Application with this finalizer deployed. */
-export const CASCADING = 'resources-finalizer.argocd.argoproj.io';
-const CASCADE = /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
-
 export function applicationTargetOf(value: Readonly<Record<string, unknown>>): ApplicationTarget {
   const spec = mapOf(value['spec']);
   const destination = withoutBlanks(spec['destination']);
@@ -36,7 +33,7 @@ export function applicationTargetOf(value: Readonly<Record<string, unknown>>): A
     },
     sources: sourcesOf(spec).map(sourceOf),
     prunes: isTrue(automated['prune']) && !isFalse(automated['enabled']),
-    cascades: Array.isArray(finalizers) && finalizers.some((one) => CASCADE.test(textOf(one) ?? '')),
+    cascades: Array.isArray(finalizers) && finalizers.some((one) => isCascadeFinalizer(textOf(one) ?? '')),
   };
 }
 

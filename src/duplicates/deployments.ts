@@ -1,4 +1,5 @@
 import { join, normalize } from 'node:path/posix';
+import { deletesDeployed } from '../model/cascade.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { applicationTargetOf, isOwnCluster, sourcesOf } from './application.ts';
 import { fitsArgoGlob } from './argo-glob.ts';
@@ -249,8 +250,7 @@ export function remoteClusterOf(spec: unknown): string | undefined {
 /** Whether Flux deletes what a Kustomization deployed when that is deleted itself (Flux, "Kustomization", `deletionPolicy`). */
 export function fluxCascades(spec: unknown): boolean {
   const { suspend, deletionPolicy, prune } = mapOf(spec);
-  const policy = textOf(deletionPolicy) ?? 'MirrorPrune';
-  return !isTrue(suspend) && (policy === 'MirrorPrune' ? isTrue(prune) : policy !== 'Orphan');
+  return !isTrue(suspend) && deletesDeployed(isTrue(prune), textOf(deletionPolicy));
 }
 
 /** Flux joins paths safely: `../apps` is `apps` (kustomize-controller, `securejoin`). */

@@ -1,3 +1,4 @@
+import { deletesDeployed, isCascadeFinalizer } from '../model/cascade.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { isActing } from './acting.ts';
 import { fieldOf, textAt } from './fields.ts';
@@ -9,9 +10,8 @@ import { fieldOf, textAt } from './fields.ts';
 export function isCascadePending(deployer: KubeObject): boolean {
   const { kind, spec, metadata } = deployer;
   const finalizers = metadata.deletionTimestamp === undefined ? [] : (metadata.finalizers ?? []);
-  if (kind === 'Application') return finalizers.some((one) => one.startsWith('resources-finalizer.argocd.argoproj.io'));
-  const policy = textAt(spec, 'deletionPolicy') ?? 'MirrorPrune';
+  if (kind === 'Application') return finalizers.some(isCascadeFinalizer);
   const deletes =
-    kind === 'HelmRelease' || (policy === 'MirrorPrune' ? fieldOf(spec, 'prune') === true : policy !== 'Orphan');
+    kind === 'HelmRelease' || deletesDeployed(fieldOf(spec, 'prune') === true, textAt(spec, 'deletionPolicy'));
   return finalizers.includes('finalizers.fluxcd.io') && isActing(deployer) && deletes;
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { Situation } from '../../model/action.ts';
+import { isCascadeFinalizer } from '../../model/cascade.ts';
 import { UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
@@ -24,7 +25,6 @@ export const ARGO_API = 'argoproj.io/v1alpha1';
 export const REFRESH = 'argocd.argoproj.io/refresh';
 export const SKIP_RECONCILE = 'argocd.argoproj.io/skip-reconcile';
 
-const CASCADING = /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
 /** Argo CD runs PostDelete hooks as soon as the cascade is over (argo-cd controller/appcontroller.go, finalizeApplicationDeletion). */
 const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
 
@@ -359,7 +359,7 @@ function servingHooksOf(application: KubeObject): string[] {
 
 /** With it, the deletion of an Application deletes its objects, or runs hooks that may. */
 export function isCascading(finalizer: string): boolean {
-  return CASCADING.test(finalizer) || HOOKS.test(finalizer);
+  return isCascadeFinalizer(finalizer) || HOOKS.test(finalizer);
 }
 
 const COLLISION = new Set(['RepeatedResourceWarning', 'SharedResourceWarning']);

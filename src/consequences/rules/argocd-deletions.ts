@@ -1,10 +1,11 @@
+import { isCascadeFinalizer } from '../../model/cascade.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { goesByLabel, isKept, marks, trackedBy } from './argocd-resources.ts';
 
 export function cascades({ object }: Thing): boolean {
-  return (object.metadata.finalizers ?? []).some((one) => one.startsWith('resources-finalizer.argocd.argoproj.io'));
+  return (object.metadata.finalizers ?? []).some(isCascadeFinalizer);
 }
 
 /** An Application that is being deleted deletes all that bears its mark, until nothing is left: also what gets the mark meanwhile, or loses `Delete=false`. */

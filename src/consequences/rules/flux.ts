@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, textAt } from '../../inventory/fields.ts';
+import { deletesDeployed } from '../../model/cascade.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
@@ -225,8 +226,8 @@ function hooksOf(is: Thing, view: ClusterView): Reaction[] {
 }
 
 function deleted(was: Thing, view: ClusterView): Reaction[] {
-  const policy = textAt(was.object, 'spec', 'deletionPolicy') ?? 'MirrorPrune';
-  if (policy === 'MirrorPrune' ? !prunes(was) : policy === 'Orphan' || isSuspended(was)) return [];
+  const policy = textAt(was.object, 'spec', 'deletionPolicy');
+  if (isSuspended(was) || !deletesDeployed(prunes(was), policy)) return [];
   const what = 'deletes what it deployed when it is deleted';
   return [
     ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),
