@@ -114,7 +114,7 @@ function keptVolume({ object, before, body }: Change): Traces | undefined {
   const remnant: Remnant = {
     kind: 'volume',
     object: `PersistentVolume ${name}`,
-    what: `its claim ${labelOf(object)} was deleted, the volume${typeof handle === 'string' ? ` ${handle}` : ''} was kept`,
+    what: `its claim ${labelOf(object)} was deleted, ${typeof handle === 'string' ? `the volume ${handle} was kept` : 'the PersistentVolume was kept; drctl has not seen its disk'}`,
     takeBack: `kubectl get persistentvolume ${quoted(name)} -o yaml`,
     mind: 'look at what is on it before anybody deletes it',
   };

@@ -16,3 +16,11 @@ export function backupLabelOf(
   const isLater = claim.restoredFrom !== undefined && isMadeAfter(pv?.createdAt, impactAt);
   return (isLater ? pv?.restoredFrom : undefined) ?? claim.restoredFrom;
 }
+
+/** Velero cuts a long name for its label. Where that backup is gone, only the label is known. */
+export function backupNameOf(
+  label: string | undefined,
+  backups: readonly { readonly name: string }[],
+): string | undefined {
+  return backups.find(({ name }) => veleroLabel(name) === label)?.name ?? label;
+}

@@ -1,7 +1,8 @@
 import { isAssumed } from '../../inventory/disk-owner.ts';
-import type { Disk } from '../../inventory/disks.ts';
+import type { Disk, NamespaceDisks } from '../../inventory/disks.ts';
 import type { Planned } from '../../model/action.ts';
 import type { Scope } from '../../model/change.ts';
+import { counted } from '../../model/counted.ts';
 import type { Evidence } from '../../model/question.ts';
 import { onEitherCluster } from '../scopes.ts';
 
@@ -12,6 +13,18 @@ export function diskReads(namespace: string, moreKinds: readonly string[] = []):
     ...onEitherCluster({ ...read, kinds: ['PersistentVolume'] }),
     ...onEitherCluster({ ...read, kinds: ['PersistentVolumeClaim', ...moreKinds], namespaces: [namespace] }),
   ];
+}
+
+export function hasNoVolume({ disks, gone, drivers }: NamespaceDisks): boolean {
+  return disks.length + gone.length + drivers.length === 0;
+}
+
+/** Snapshots show that region and account are right. So the run goes on, and protects what else is left. */
+export function onlySnapshots(namespace: string, count: number): Planned {
+  return {
+    effect: 'satisfied',
+    because: `no volume of ${namespace} is found; EC2 has ${counted(count, 'snapshot')} of them`,
+  };
 }
 
 /** Where no disk is found: in another region, or under another account, or never there. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isAssumed } from '../../inventory/disk-owner.ts';
 import { commandLine } from '../../model/quote.ts';
 import { sourcesOf } from '../../inventory/copies.ts';
-import { disksOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
+import { disksOfNamespace, snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { currentTag } from '../../model/old-names.ts';
@@ -11,7 +11,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
-import { diskReads, doubtsEvidence, doubtsOf, withoutDisks } from './disks.ts';
+import { diskReads, doubtsEvidence, doubtsOf, hasNoVolume, onlySnapshots, withoutDisks } from './disks.ts';
 
 const input = z.strictObject({
   namespace: z
@@ -29,6 +29,8 @@ interface Seen extends NamespaceDisks {
   readonly only?: readonly string[];
   /** Ids of disks that were copied. A claim uses the copy. */
   readonly copied: readonly string[];
+  /** Where the namespace has no volume any more: how many snapshots of its volumes are left. */
+  readonly snapshots: number;
 }
 
 const BESIDE = ' beside ';
@@ -61,10 +63,15 @@ async function observe({ namespace, state }: Input, world: ReadWorld, situation:
   const found = await disksOfNamespace(namespace, world, situation, only);
   const used = found.disks.flatMap(({ pv, volume }) => (state === 'released' && pv?.phase === 'Bound' ? volume : []));
   const copied = [...(await sourcesOf(used, world.cloud)).values()].flatMap(({ disk }) => disk ?? []);
-  return { ...found, copied, ...(only && { only }) };
+  const snapshots =
+    state === 'held' && !only && hasNoVolume(found)
+      ? (await snapshotsOfNamespace(namespace, [], world, situation)).length
+      : 0;
+  return { ...found, copied, snapshots, ...(only && { only }) };
 }
 
-function plan(given: Input, { disks, gone, drivers, only, copied }: Seen, situation: Situation): Planned {
+function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: Seen, situation: Situation): Planned {
+  if (snapshots > 0) return onlySnapshots(given.namespace, snapshots);
   const isHold = given.state === 'held';
   const doubts = isHold ? doubtsOf(disks, 'cluster unknown, not tagged') : '';
   const evidence = isHold ? doubtsEvidence(disks) : [];

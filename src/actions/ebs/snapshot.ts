@@ -23,7 +23,15 @@ import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { CHANGE_TAG, snapshotVolume } from '../../changes/index.ts';
 import { snapshotSourcesIn } from '../../inventory/volume-snapshots.ts';
-import { diskReads, doubtsEvidence, doubtsOf, uncopiedText, withoutDisks } from './disks.ts';
+import {
+  diskReads,
+  doubtsEvidence,
+  doubtsOf,
+  hasNoVolume,
+  onlySnapshots,
+  uncopiedText,
+  withoutDisks,
+} from './disks.ts';
 import { snapshotsLine } from '../next.ts';
 
 const input = z
@@ -91,8 +99,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   // in the address of a step anything may stand, and EC2 takes `*` and `?` in the value of a filter for wildcards
   const ours = ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids, tagged: STEP_TAG });
   const snapshots = ours.filter(({ tags }) => tags[STEP_TAG] === stepOf(situation));
-  const isEmpty = found.disks.length + found.gone.length + found.drivers.length === 0 && !only;
-  const left = isEmpty ? await snapshotsLeft(given, named, world, situation) : 0;
+  const left = hasNoVolume(found) && !only ? await snapshotsLeft(given, named, world, situation) : 0;
   return { ...found, snapshots, left, now: targetTime(world) };
 }
 
@@ -154,11 +161,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     'cluster unknown, snapshotted all the same',
   );
   const near = disks.filter(({ owner }) => owner.is !== 'other');
-  if (near.length + gone.length === 0 && seen.left > 0)
-    return {
-      effect: 'satisfied',
-      because: `no volume of ${given.namespace ?? ''} is found; EC2 has ${counted(seen.left, 'snapshot')} of them`,
-    };
+  if (seen.left > 0) return onlySnapshots(given.namespace ?? '', seen.left);
   if (near.length + gone.length === 0)
     return withoutDisks(given.namespace ?? '', drivers, doubts, doubtsEvidence(disks));
   const evidence = [evidenceOf({ ...seen, disks: near }), ...doubtsEvidence(disks)];

@@ -13,7 +13,7 @@ export function deleteNewClaim(live: ClaimFacts, { pv, cloud }: OwnVolume, { end
   return deleteObject({
     object: claimRef(endpoint, live.namespace, live.name, live.uid),
     proof: { volume: pv.name, uid: pv.uid, policy: 'Retain', ...(handle !== undefined && { handle }) },
-    because: `made after the incident start, on the new volume ${pv.name} (${handle ?? '?'}), which is kept`,
+    because: `made after the incident start, on the new volume ${pv.name} (${handle ?? 'disk not seen'}), which is kept`,
   });
 }
 

@@ -1,5 +1,6 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
@@ -132,6 +133,10 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     survey(world, { ...scope, disks }),
     kube.facts('storage.k8s.io/v1', 'StorageClass', {}, classFactsOf),
   ]);
+  // a dump still tells the filesystem after this step has made its PersistentVolume
+  const old = objects.filter(
+    ({ kind, metadata }) => kind === 'PersistentVolume' && !isMadeAfter(metadata.creationTimestamp, situation.impactAt),
+  );
   return {
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
@@ -143,7 +148,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     classes,
     taken: pvs.map(({ name }) => name),
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
-    earlier: earlierIn(dumped, claims, given.namespace),
+    earlier: earlierIn([...old, ...dumped], claims, given.namespace),
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
     replacements: await replacementsIn(
       seen,

@@ -355,7 +355,7 @@ function refusalOf(
   const survivors = all.filter((one) => !backup || !isGivenUp(one, backup, inBackup));
   const hollow = seen.hollow.filter(({ claim }) => isSelected(claim?.name));
   const inTheWay =
-    refusalBeside(survivors, { backup, evidence }, situation) ??
+    refusalBeside(survivors, { backup, backups: seen.backups, evidence }, situation) ??
     withoutDisks(hollow, seen.copied?.disks.get(backup?.name ?? ''), evidence);
   if (inTheWay) return inTheWay;
   const doubts = doubtsBeside(backup, seen.better, isSelected);

@@ -10,7 +10,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { setAsideLine } from '../next.ts';
-import { isLabelOf } from '../../inventory/backup-label.ts';
+import { backupNameOf, isLabelOf } from '../../inventory/backup-label.ts';
 
 export interface Survivor extends PvFacts {
   /** EC2 says that its disk was made from a snapshot since the incident start. Velero also makes PersistentVolumes again over old disks. */
@@ -49,7 +49,15 @@ export async function survivorsOf(
  */
 export function refusalBeside(
   survivors: readonly Survivor[],
-  { backup, evidence }: { readonly backup: { readonly name: string } | undefined; readonly evidence: Evidence },
+  {
+    backup,
+    backups,
+    evidence,
+  }: {
+    readonly backup: { readonly name: string } | undefined;
+    readonly backups: readonly { readonly name: string }[];
+    readonly evidence: Evidence;
+  },
   when: Pick<Situation, 'impactAt' | 'backup'>,
 ): Planned | undefined {
   // a Released copy may have been written to: only a person who names another backup gives that up
@@ -66,7 +74,7 @@ export function refusalBeside(
   const unused = copies.filter(({ phase }) => phase !== 'Bound');
   if (unused.length > 0) return leftOver(unused, evidence);
   const mixed = copies.filter(({ restoredFrom = '' }) => backup && !isLabelOf(backup.name, restoredFrom));
-  const other = mixed[0]?.restoredFrom;
+  const other = backupNameOf(mixed[0]?.restoredFrom, backups);
   if (other === undefined) return undefined;
   const claims = mixed.flatMap(({ claim }) => claim?.name ?? []).join(' ');
   return {

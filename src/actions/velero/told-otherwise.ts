@@ -3,7 +3,7 @@ import { textAt } from '../../inventory/fields.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
-import { isLabelOf } from '../../inventory/backup-label.ts';
+import { backupNameOf, isLabelOf } from '../../inventory/backup-label.ts';
 import { forgetLine, hasEnded } from './restore-outcome.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
@@ -21,12 +21,22 @@ interface Restored {
 /** A backup that is named after another one was restored, by whomever, must not seem to have been taken. */
 export function fromAnother(
   { namespace, veleroNamespace }: Place,
-  { restore, claims, missing }: Restored & { readonly missing: readonly string[] },
+  {
+    restore,
+    claims,
+    missing,
+    backups,
+  }: Restored & { readonly missing: readonly string[]; readonly backups: readonly { readonly name: string }[] },
   { backup }: Situation,
 ): Planned | undefined {
   if (backup === undefined) return undefined;
   const labels = labelsOf(claims);
-  const used = restore ? textAt(restore, 'spec', 'backupName') : labels.find((one) => !isLabelOf(backup, one));
+  const used = restore
+    ? textAt(restore, 'spec', 'backupName')
+    : backupNameOf(
+        labels.find((one) => !isLabelOf(backup, one)),
+        backups,
+      );
   if (used === undefined || used === backup) return undefined;
   const phase = textAt(restore, 'status', 'phase');
   if (

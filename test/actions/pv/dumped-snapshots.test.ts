@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
-import { ec2Volume, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { ec2Volume, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { planIn } from '../planning.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
@@ -53,4 +54,13 @@ it.each([
 ])('a snapshot of a disk without tags that a VolumeSnapshot of %s names: %s', async (of, effect) => {
   const still = { files: dumpOf(of, 'vol-0'), volumes: [ec2Volume('vol-0', { tags: {} })] };
   expect(await planIn(ebsSnapshot, GIVEN, still, { impactAt })).toMatchObject({ effect });
+});
+
+it('protection goes on where only snapshots are left', async () => {
+  const snapshot = { id: 'snap-0', volumeId: 'vol-0', state: 'completed', startTime: LATE, tags: {} };
+  const named = { files: dumpOf('shop/data', 'vol-0'), snapshots: [snapshot] };
+  const tagged = { snapshots: [{ ...snapshot, tags: ec2VolumeFor('vol-0', 'data').tags }] };
+  const satisfied = { effect: 'satisfied', because: 'no volume of shop is found; EC2 has 1 snapshot of them' };
+  expect(await planIn(ebsSnapshot, GIVEN, named)).toEqual(satisfied);
+  expect(await planIn(ebsMark, { namespace: 'shop' }, tagged)).toEqual(satisfied);
 });

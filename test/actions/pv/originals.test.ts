@@ -45,3 +45,19 @@ it.each([
     expect(changesIn(planned)).toMatchObject([{ after: { spec: { csi: { volumeHandle: 'vol-1', fsType } } } }]);
   },
 );
+
+it('a dump tells the filesystem of a later choice, also once its own PersistentVolume is made', async () => {
+  const made = pvObject({ name: 'pv-5', handle: 'vol-5', claim: 'shop/files', phase: 'Available', uid: undefined });
+  const planned = await planIn(
+    pvRebuild,
+    { namespace: 'shop', manifests: '/m' },
+    {
+      objects: [namespaceObject(), nodeObject(), CLASS, made],
+      files: [{ path: '/m/all.yaml', text: `${CLAIM}\n---\n${DUMP.replace('name: was', 'name: files')}` }],
+      volumes: [ec2Volume('vol-5'), ec2VolumeFor('vol-1', 'files', { snapshotId: 'snap-0' })],
+      snapshots: [{ id: 'snap-0', volumeId: 'vol-7', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags: {} }],
+    },
+    { choices: { 'shop/files': 'vol-1' } },
+  );
+  expect(changesIn(planned)).toMatchObject([{ after: { spec: { csi: { volumeHandle: 'vol-1', fsType: 'btrfs' } } } }]);
+});
