@@ -101,6 +101,6 @@ function unmountedClaims({ namespace, pods, claims }: Running): Finding[] {
   );
   if (!first) return [];
   const others = more.length > 0 ? ` The same holds for ${more.length} more.` : '';
-  const text = `Pod ${namespace}/${first.pod.name} has claim ${first.claim}, and no container mounts it.${others} It may run without its data`;
+  const text = `Pod ${namespace}/${first.pod.name} has claim ${first.claim}, and no container mounts it while the pod runs.${others} It may run without its data`;
   return [{ state: 'unseen', text, look: `kubectl describe pod -n ${namespace} ${first.pod.name}` }];
 }

@@ -149,7 +149,9 @@ export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
 }
 
 function mountsOf(pod: KubeObject): Pick<Pod, 'unmounted' | 'hasScratch'> {
-  const containers = ['containers', 'initContainers'].flatMap((field) => listAt(pod, 'spec', field));
+  // an init container has ended, unless it is a sidecar: what the application writes does not reach its volumes
+  const sidecars = listAt(pod, 'spec', 'initContainers').filter((one) => textAt(one, 'restartPolicy') === 'Always');
+  const containers = [...listAt(pod, 'spec', 'containers'), ...sidecars];
   const used = containers.flatMap((one) => [...listAt(one, 'volumeMounts'), ...listAt(one, 'volumeDevices')]);
   const names = new Set(used.map((one) => textAt(one, 'name')));
   const byUse = Map.groupBy(listAt(pod, 'spec', 'volumes'), (one) => names.has(textAt(one, 'name')));

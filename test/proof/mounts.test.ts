@@ -45,3 +45,11 @@ it('doubts a Deployment without replicas whose claim nobody uses, and a DaemonSe
     expect.stringContaining('Deployment shop/pg has claims with data, and 0 replicas'),
   ]);
 });
+
+it.each([
+  [{}, 1],
+  [{ restartPolicy: 'Always' }, 0],
+])('only the init container %j mounts the claim', async (init, doubts) => {
+  const spec = { volumes: [data], containers: [{}], initContainers: [{ ...init, volumeMounts: [{ name: 'data' }] }] };
+  expect(await wrongWith([workload('StatefulSet', 1)], { ...readyPod('db-0'), spec })).toHaveLength(doubts);
+});

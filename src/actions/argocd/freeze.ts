@@ -45,6 +45,7 @@ import {
   surveyArgo,
 } from './survey.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
+import { straySetsText } from './stray-sets.ts';
 
 const input = z.strictObject(scopeInput).refine(namesOneScope, ONE_SCOPE);
 
@@ -58,6 +59,7 @@ interface Seen {
   /** Looked at again, only those items: one that is gone meanwhile needs nothing more. */
   readonly only?: readonly string[];
   readonly unseen?: string;
+  readonly strays: string | undefined;
 }
 
 /**
@@ -86,13 +88,7 @@ export const argocdFreeze = defineAction<ReadWorld, Input, Seen>({
     }),
     markReads(destination?.namespace),
     // looked at only: what may make Applications
-    ...onEitherCluster({
-      verbs: [],
-      kinds: ['ApplicationSet'],
-      namespaces: [argocdNamespace],
-      atMost: 0,
-      worst: 'safe',
-    }),
+    ...onEitherCluster({ verbs: [], kinds: ['ApplicationSet'], atMost: 0, worst: 'safe' }),
   ],
   observe: (given, world, situation, only) =>
     stopFirst(
@@ -118,6 +114,7 @@ async function observe(
   const known = new Set(stopped.map(({ name }) => `Application ${name}`));
   return {
     ...(survey && { survey }),
+    strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey) : undefined,
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
     ...(only && { only }),
   };
@@ -133,12 +130,13 @@ function labelMarkOf({ metadata: { labels = {} } }: KubeObject): string | undefi
   return name === undefined ? undefined : `${BY_LABEL}Application ${name.replace('_', '/')}`;
 }
 
-function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situation): Planned {
+function plan(given: Input, { survey, elsewhere, only, strays }: Seen, situation: Situation): Planned {
   if (!survey) return notHere('Argo CD', elsewhere, situation);
   const evidence = [evidenceOf(survey)];
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
-  if (isNone && only === undefined) return nothingMeant(given, survey, elsewhere, situation);
+  const none = isNone && only === undefined && nothingMeant(given, survey, elsewhere, situation);
+  if (none) return { ...none, ...mindOf(strays, none.mind) };
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
@@ -161,6 +159,7 @@ function plan(given: Input, { survey, elsewhere, only }: Seen, situation: Situat
       because: `${applications.length} Applications ${applications.some(isLeftRunning) ? 'begin no sync' : 'do nothing'} by themselves`,
       ...syncsMeanwhile(applications, situation),
       ...mindOf(
+        strays,
         syncsLeft(applications),
         strangersLeft(elsewhere).mind,
         operatedAgain(survey.sets?.frozen === undefined ? [] : [survey.sets]),

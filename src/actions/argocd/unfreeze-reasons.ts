@@ -81,8 +81,12 @@ export function reasonsAgainst(
         name: 'collision',
         overridable: one.collisions.every(isWithoutData),
         found: [...one.collisions],
-        because: `the sources of ${one.name} still collide: ${one.collisions[0] ?? ''}`,
-        next: ['find both descriptions: drctl duplicates PATH-OF-THE-REPOSITORY', lookHint(one)],
+        because: `Argo CD reports that the sources of ${one.name} still collide: ${one.collisions[0] ?? ''}`,
+        next: [
+          'find both descriptions: drctl duplicates PATH-OF-THE-REPOSITORY',
+          lookHint(one),
+          `if the other Application is gone, only its mark is left on the object. Read the diff of ${one.name} in Argo CD, and sync that one object by hand, without prune`,
+        ],
       }),
     );
   const own = placesOf(one, all).flatMap((namespace) => unfinished[namespace] ?? []);

@@ -1,5 +1,6 @@
 import { isAssumed } from '../../inventory/disk-owner.ts';
 import type { Disk, NamespaceDisks } from '../../inventory/disks.ts';
+import { isEbs } from '../../inventory/volume-handle.ts';
 import type { Planned } from '../../model/action.ts';
 import type { Scope } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -52,7 +53,8 @@ export function withoutDisks(
 }
 
 export function uncopiedText(drivers: readonly string[]): string {
-  return `volumes of ${drivers.join(' and ')} have no snapshot: keep copies by the means of that driver`;
+  const kinds = drivers.map((one) => (isEbs(one) ? `${one} without a valid id` : one));
+  return `volumes of ${kinds.join(' and ')} have no snapshot: keep copies by the means of that driver`;
 }
 
 /** How many volumes a sentence names; the evidence has them all. */

@@ -8,6 +8,7 @@ import { survey, type Survey } from '../../inventory/survey.ts';
 import { ownsClaim } from '../../inventory/workloads.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
+import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { retainAllLine } from '../../model/retain-line.ts';
@@ -209,11 +210,32 @@ function nextOf(judged: readonly Judged[], workloads: Workloads, situation: Situ
   const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');
   const lines = gone
     ? unblockLines(gone.match, [], situation)
-    : asideOf(judged).flatMap(({ match }) => obstaclesTo(match.claim, workloads).flatMap(({ next }) => next ?? []));
+    : [
+        ...stuckLines(judged),
+        ...asideOf(judged).flatMap(({ match }) =>
+          obstaclesTo(match.claim, workloads).flatMap(({ next }) => next ?? []),
+        ),
+      ];
   if (lines.length === 0) return [`see what each disk is: drctl volumes --namespace ${namespace}`];
   // this step has not read the other claims, and what is stopped may be all that keeps one of them
   const keep = `first keep all disks of ${namespace}, or they can be deleted too: ${retainAllLine(namespace)}`;
   return [keep, ...new Set(lines)];
+}
+
+/** A claim that names a Released volume stays Pending for ever. A restore without snapshots makes such claims. */
+function stuckLines(judged: readonly Judged[]): string[] {
+  const stuck = judged.flatMap(({ match: { live, candidates }, verdict }) =>
+    verdict.is === 'refused' &&
+    live?.phase === 'Pending' &&
+    candidates.some(({ pv }) => pv?.name === live.volumeName && pv?.phase === 'Released')
+      ? live
+      : [],
+  );
+  const [first] = stuck;
+  if (!first) return [];
+  const by = first.restoredBy === undefined ? '' : ` Restore ${first.restoredBy} has made them.`;
+  const remove = commandLine(['kubectl', '-n', first.namespace, 'delete', 'pvc', ...stuck.map(({ name }) => name)]);
+  return [`these claims were never bound, and have no data.${by} Delete them, and resume: ${remove}`];
 }
 
 function tableOf(judged: readonly Judged[]) {

@@ -96,7 +96,10 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
   'cannot-see-volume': () => ['give the target a region: drctl target add --help'],
   owner: volumeLine,
   size: sizeLines,
-  zone: volumeLine,
+  zone: (match) => [
+    ...volumeLine(match),
+    ...remakeLines(match.own?.pv.name ?? 'NAME', 'if it is the right disk', 'zone'),
+  ],
   'no-node': nodeLines,
   'volume-mode': pvLine,
   'access-modes': pvLine,
@@ -246,9 +249,16 @@ function nodeLines({ own, claim }: Match): string[] {
   const { name } = own.pv;
   return [
     look,
-    `if that ${isOfNode ? 'machine' : 'place'} has another name now, save the volume: kubectl get pv ${name} -o yaml > ${name}.yaml`,
-    `then correct the name in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
+    ...remakeLines(name, `if that ${isOfNode ? 'machine' : 'place'} has another name now`, 'name'),
     ...(isOfNode ? ['if the machine is gone, so is the disk: look for a backup'] : []),
+  ];
+}
+
+/** Nobody can change where a PersistentVolume says that it is. */
+function remakeLines(name: string, condition: string, wrong: string): string[] {
+  return [
+    `${condition}, save the volume: kubectl get pv ${name} -o yaml > ${name}.yaml`,
+    `then correct the ${wrong} in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
   ];
 }
 

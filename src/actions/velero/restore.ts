@@ -10,7 +10,7 @@ import { onEitherCluster, proofReads } from '../scopes.ts';
 import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
-import { forGood, withoutBackup } from './early-refusal.ts';
+import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
 import {
   copiedDisks,
   type CopiedDisks,
@@ -223,11 +223,14 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const isUsed = !isSaved && isNeeded(found, seen, expectedClaims(given));
   const lost = isUsed ? lostIn(given, seen, situation) : undefined;
   const { impactAt } = situation;
-  const mayBeUsed = !refused && !seen.restore && impactAt !== undefined && (isUsed || seen.missing.length > 0);
-  const told = mayBeUsed
-    ? withoutBackup(found, chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now), isUsed, situation)
-    : found;
-  return { ...told, ...(mayBeUsed && mindOf(told.mind, seen.down)), ...(lost !== undefined && { lost }) };
+  const losing = lost === undefined ? {} : { lost };
+  if (refused || seen.restore || impactAt === undefined) return { ...found, ...losing };
+  const chosen = chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now);
+  if (!isUsed && seen.missing.length === 0) return passedOver(chosen, seen) ?? found;
+  const away = withoutLocation(chosen, seen.locations, given.veleroNamespace);
+  const told = away?.lasting && isUsed ? away : withoutBackup(found, chosen, isUsed, situation);
+  const doubt = away && told !== away ? `The run may stop at the restore: ${away.because}` : undefined;
+  return { ...told, ...mindOf(told.mind, seen.down, doubt), ...losing };
 }
 
 /** No step before this one makes a named backup any better, so the plan says it before claims are deleted for it. */
@@ -303,7 +306,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: [restoreItem(given, name, because, situation)],
     because,
-    ...mindOf(chosen.warning, chosen.backup.isFound ? mind : undefined, mixedText(name, seen.claims)),
+    ...mindOf(chosen.warning, chosen.backup.isFound ? mind : undefined, mixedText(name, seen)),
     ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',
     evidence: [chosen.evidence],
   };
@@ -339,12 +342,8 @@ function afterSetAside(given: Input, seen: Seen, situation: Situation): Planned 
   return refusalOf(given, { ...seen, survivors, exposed }, chosen, situation);
 }
 
-function refusalOf(
-  given: Input,
-  seen: Seen,
-  { backup, guards, evidence }: Chosen,
-  situation: Situation,
-): Planned | undefined {
+function refusalOf(given: Input, seen: Seen, chosen: Chosen, situation: Situation): Planned | undefined {
+  const { backup, guards, evidence } = chosen;
   // With a selector others' volumes may well survive.
   const selected = selectedClaims(given);
   const isSelected = (name = ''): boolean => selected.length === 0 || selected.includes(name);
@@ -373,13 +372,5 @@ function refusalOf(
       guards: open.map(({ guard }) => guard),
       evidence: [evidence],
     };
-  const location = seen.locations.find(({ name }) => name === backup?.location);
-  if (!location?.available)
-    return {
-      effect: 'blocked',
-      because: `storage location ${backup?.location ?? ''} is not available`,
-      next: [showLine('backupstoragelocations.velero.io', backup?.location, given.veleroNamespace)],
-      evidence: [evidence],
-    };
-  return undefined;
+  return withoutLocation(chosen, seen.locations, given.veleroNamespace);
 }

@@ -71,13 +71,20 @@ export function fromAnother(
   };
 }
 
-function labelsOf(claims: readonly RestoredClaim[]): string[] {
+/** Of the backups whose data these claims have. */
+export function labelsOf(claims: readonly RestoredClaim[]): string[] {
   return claims.flatMap((one) => (one.state === 'restored' ? (one.backup ?? []) : []));
 }
 
 /** Members of one service should have the data of one moment. One sentence, where the rest would get that of another backup. */
-export function mixedText(backup: string, claims: readonly RestoredClaim[]): string | undefined {
-  const other = labelsOf(claims).find((one) => !isLabelOf(backup, one));
+export function mixedText(
+  backup: string,
+  { claims, backups }: Pick<Restored, 'claims'> & { readonly backups: readonly { readonly name: string }[] },
+): string | undefined {
+  const other = backupNameOf(
+    labelsOf(claims).find((one) => !isLabelOf(backup, one)),
+    backups,
+  );
   return (
     other &&
     `some claims have the data of backup ${other} already, and keep it. To take that one for all: --backup ${other}`

@@ -140,6 +140,21 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 1 });
   });
 
+  it.each([
+    ['argocd', [], true],
+    ['team-a', [controller(SETS, 'Deployment')], true],
+    ['argocd', [controller(SETS, 'Deployment')], false],
+  ])('warns of an empty set in %s unless it knows its controller (%#)', async (namespace, controllers, isWarned) => {
+    const empty = {
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'ApplicationSet',
+      metadata: { name: 'teams', namespace },
+    };
+    const hub = new Hub(...controllers, empty, app('east-shop', { server: EAST }));
+    const { mind = '' } = await hub.carryOut('freeze', ALL, of('east'));
+    expect(mind.includes(`${namespace}/teams may STILL make`)).toBe(isWarned);
+  });
+
   it('stops that controller also where the set has lost the last Application of this Argo CD', async () => {
     const metadata = { name: 'teams', namespace: 'argocd', uid: 'teams' };
     const hub = new Hub(controller(SETS, 'Deployment'), {

@@ -193,3 +193,41 @@ describe('a claim that was made again empty', () => {
     expect(JSON.stringify(await planIn(veleroRestore, input, world, { impactAt: IMPACT }))).toContain(said);
   });
 });
+
+describe('before anything is stopped', () => {
+  const expected = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'zookeeper-0' }];
+  const older = velero('Backup', 'older', {
+    spec: backup['spec'],
+    status: {
+      ...(backup['status'] as object),
+      startTimestamp: '2026-11-20T08:00:00Z',
+      completionTimestamp: '2026-11-20T08:01:00Z',
+    },
+  });
+  const planWith = (more: KubeObject[], from?: string, told = {}) => {
+    const made = claimObject({ name: 'zookeeper-0', uid: 'new', volumeName: 'pv-new' });
+    const pv = pvObject({ name: 'pv-new', claim: 'shop/zookeeper-0', uid: 'new', phase: 'Bound', handle: 'vol-new' });
+    const labels = from ? { 'velero.io/backup-name': from, 'velero.io/restore-name': 'by-hand' } : {};
+    const objects = [
+      ...[backup, older, ...more],
+      { ...made, metadata: { ...made.metadata, labels, creationTimestamp: AFTER } },
+      { ...pv, metadata: { ...pv.metadata, labels } },
+    ];
+    const volumes = [
+      ec2VolumeFor('vol-new', 'zookeeper-0', { createTime: AFTER, ...(from && { snapshotId: 'snap-0' }) }),
+    ];
+    const given = { namespace: 'shop', volumes: 'restore-data', expect: expected };
+    return planIn(veleroRestore, given, { objects, volumes }, { impactAt: IMPACT, ...told });
+  };
+
+  it('a person decides whether an older backup stays that somebody has restored', async () => {
+    expect(await planWith([location], 'older')).toMatchObject({ effect: 'blocked', lasting: true });
+    expect(await planWith([location], 'older', { backup: 'older' })).toMatchObject({ effect: 'satisfied' });
+    expect(await planWith([location], 'hourly')).toMatchObject({ effect: 'satisfied' });
+  });
+
+  it('the plan tells of a storage location that is gone or not available', async () => {
+    expect(await planWith([])).toMatchObject({ effect: 'blocked', lasting: true });
+    expect((await planWith([{ ...location, status: { phase: 'Unavailable' } }])).mind).toContain('is not available');
+  });
+});
