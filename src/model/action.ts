@@ -5,6 +5,7 @@ import type { Json, JsonObject } from './json.ts';
 import type { Evidence } from './question.ts';
 import type { OwnCluster } from './target.ts';
 import type { Told } from './told.ts';
+import type { VolumeBefore } from './volume-before.ts';
 
 export type ActionKind = 'converge' | 'once';
 
@@ -32,6 +33,8 @@ export interface Situation extends Told {
   readonly justDone?: () => readonly Change[];
   /** All Changes that this step has made in this run. */
   readonly done?: () => readonly Change[];
+  /** The volumes that were in use when this run began. Only in a run that recovers nothing: otherwise its last look tells of them. */
+  readonly before?: () => Promise<readonly VolumeBefore[]>;
   /** The manifests that Changes of this run, or of the runs just before it, have saved. */
   readonly saved?: () => readonly NonNullable<Change['saves']>[];
 }

@@ -44,11 +44,12 @@ async function runInSession(command: RunCommand, tools: Toolbox): Promise<RunRes
     );
     const steps = command.runbook.phases.flatMap((phase) => phase.steps);
     const recovers = steps.some(({ uses }) => tools.actions.get(uses)?.recovers !== undefined);
+    const keeps = steps.some(({ uses }) => tools.actions.get(uses)?.establishes === 'retain');
     const after = recovers ? await afterEarlierRun(session, tools) : undefined;
     return await openRun({
       ...drive,
       ...(after && { after }),
-      ...(recovers && { volumesBefore: () => tools.volumesBefore(drive.world, drive.impactAt) }),
+      ...((recovers || keeps) && { volumesBefore: () => tools.volumesBefore(drive.world, drive.impactAt) }),
       run: id,
       runbookText: command.text,
       manifests: session.manifests,

@@ -1,26 +1,13 @@
 import type { Contexts } from '../model/in-context.ts';
 import type { Finding } from '../model/proof.ts';
 import type { OwnCluster } from '../model/target.ts';
+import type { VolumeBefore } from '../model/volume-before.ts';
 import type { ReadWorld } from './read-world.ts';
 
 export interface RecoveredPlace {
   /** A target may have a second cluster, for its Argo CD. */
   readonly endpoint: 'cluster' | 'argocd';
   readonly namespace: string;
-}
-
-/** A PersistentVolume as it was before the first write of a run. */
-export interface VolumeBefore {
-  readonly name: string;
-  readonly handle: string | undefined;
-  readonly namespace: string;
-  readonly claim: string;
-  /** As its PersistentVolume had them. The last look derives the next two from these, because the incident start may be said later. */
-  readonly times?: { readonly phase: string; readonly createdAt?: string; readonly phaseSince?: string };
-  /** The claim got this volume after the incident start, so it may have had another one until then. */
-  readonly isBoundSince?: true;
-  /** RFC 3339: the claim had left it by then, before the incident start. It may have had another one since. */
-  readonly leftAt?: string;
 }
 
 /** A claim of which the plan said that a Change may delete it. */

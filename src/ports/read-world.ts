@@ -150,7 +150,12 @@ export interface ReadWorld {
   readonly clock: Clock;
   /** What timestamps of the target are compared with, as far as its answers have told. Absent: the clock above is theirs, too. */
   readonly serverTime?: () => ServerTime;
+  /** Until the returned function is called, each read of a cluster or the cloud fails with CannotSee after `ms` without an answer. Those in flight do too. */
+  readonly hurry?: (ms: number) => () => void;
 }
+
+/** For `hurry`. A pod that is deleted has 30 s by default, and may be all that keeps a claim. */
+export const PROTECTION_WAITS = 8_000;
 
 export interface ServerTime {
   /** Milliseconds since the epoch by the API server's clock; by this machine's where the two are the same, or nothing answered yet. */

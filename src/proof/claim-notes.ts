@@ -5,8 +5,8 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
+import type { VolumeBefore } from '../model/volume-before.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import type { VolumeBefore } from '../ports/prover.ts';
 import { backupEndOf, diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
 

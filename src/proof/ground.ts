@@ -7,8 +7,8 @@ import { isMadeAfter, isReleasedSince, LATELY } from '../inventory/lately.ts';
 import { BOUND_BY_CONTROLLER, type PvFacts } from '../inventory/persistent-volume.ts';
 import type { NodeFacts } from '../inventory/survey.ts';
 import { ec2VolumeIdOf, isFolder } from '../inventory/volume-handle.ts';
+import type { VolumeBefore } from '../model/volume-before.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-import type { VolumeBefore } from '../ports/prover.ts';
 
 /** How claims are called that Kubernetes makes for each pod of a workload: `web-5d9f-x2x8p-cache` ends with `-cache`. */
 export interface Scratch {

@@ -2,7 +2,7 @@ import { isMadeAfter, isReleasedSince, SECOND } from '../inventory/lately.ts';
 import { definedOf, type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
-import type { VolumeBefore } from '../ports/prover.ts';
+import type { VolumeBefore } from '../model/volume-before.ts';
 import { CANNOT_SEE, type ReadWorld, targetTime } from '../ports/read-world.ts';
 
 /**
@@ -17,7 +17,9 @@ export async function volumesBefore(world: ReadWorld, since: string | undefined)
       const { name, handle, claim, phase, createdAt, phaseSince } = pv;
       const wasUsed = !isMadeAfter(createdAt, since) && (phase === 'Bound' || isReleasedSince(pv, when));
       const times = { phase, ...definedOf({ createdAt, phaseSince }) };
-      return claim && wasUsed ? [{ name, handle, namespace: claim.namespace, claim: claim.name, times }] : [];
+      return claim && wasUsed
+        ? [{ name, handle, namespace: claim.namespace, claim: claim.name, policy: pv.policy, times }]
+        : [];
     });
     return found.flat();
   } catch (error) {

@@ -85,7 +85,7 @@ function proof({ proof: findings }: Report): string[] {
 
 /** Beside the proof, also where there is none. */
 function lost({ proof: findings, lost: texts }: Report): string[] {
-  if (findings.length === 0) return [];
+  if (findings.length + texts.length === 0) return [];
   const said = texts.length === 0 ? [withoutKnownLoss(findings)] : texts;
   return ['<h2>Lost</h2>', ...said.map((one) => `<p>${text(one)}</p>`)];
 }

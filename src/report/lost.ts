@@ -3,10 +3,10 @@ import { type Finding, isProven } from '../model/proof.ts';
 import { shortRun } from '../model/short-run.ts';
 import { leftoversOf } from './leftovers.ts';
 
-/** Data that is not there although the run has ended, a sentence each. Of a run that brought nothing back, none. */
+/** Data that the run has not kept or not brought back, a sentence each. */
 export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' | 'proof'>): string[] {
-  if (!state.proof) return [];
   const told = Object.values(state.steps).flatMap((step) => step.lost ?? []);
+  if (!state.proof) return told.map((one) => `${one}.`);
   const { findings } = state.proof;
   const old = told.length > 0 ? told : findings.flatMap((one) => one.lost ?? []);
   const lost = [...findings.flatMap((one) => one.exchanged ?? []), ...old].map((one) => `${one}.`);

@@ -53,7 +53,7 @@ function proof(report: Report): string[] {
 
 /** Beside the proof, also where there is none. */
 function lost({ proof: findings, lost: texts }: Report): string[] {
-  if (findings.length === 0) return [];
+  if (findings.length + texts.length === 0) return [];
   const said = texts.length === 0 ? [withoutKnownLoss(findings)] : texts;
   return ['## Lost', '', ...said.map((one) => `- ${line(one)}`), ''];
 }

@@ -1,7 +1,7 @@
 import type { Json } from '../model/json.ts';
 import type { CloudIdentity } from '../model/target.ts';
 import type { CloudReader, CloudWrite } from '../ports/disks.ts';
-import type { RetryOptions } from './retry.ts';
+import type { ReadOptions } from './retry.ts';
 import type { Transport } from './transport.ts';
 
 /** One account of a cloud, as a folder of `src/clouds/` opens it. Nothing is read before the first question. */
@@ -13,9 +13,8 @@ export interface Cloud {
   close(): Promise<void>;
 }
 
-export interface CloudOptions {
+export interface CloudOptions extends ReadOptions {
   readonly userAgent: string;
-  readonly retry?: RetryOptions;
   readonly timeoutMs?: number;
 }
 

@@ -10,6 +10,7 @@ import type { KubeReader, ReadWorld } from '../ports/read-world.ts';
 import type { Cloud, OpenCloud } from './cloud.ts';
 import { headerText, openDoor } from './door.ts';
 import { readFiles } from './files.ts';
+import { Haste } from './haste.ts';
 import { readHttp, readThrough } from './http.ts';
 import { clusterIdentity, kubeCaller } from './kube/identity.ts';
 import { openKube, type Kube } from './kube/open.ts';
@@ -56,15 +57,18 @@ export function openWorld(options: WorldOptions): Promise<World> {
   const limiter = new Limiter();
   const transport = readTransport(limiter);
   const dispatcher = new Agent();
-  const common = { userAgent, clock, ...pick(options) };
+  const haste = new Haste();
+  // a cloud or a hub that hangs must not take the places of the requests that keep volumes
+  const apart = () => readTransport(new Limiter());
+  const common = { userAgent, clock, haste, ...pick(options) };
   const times = new ServerTimes(clock);
   const cluster = openKube(target.cluster, times.heard('api', transport), common);
   // one cluster named twice is one connection
   const same = target.argocd && sameAccess(target.argocd, target.cluster);
-  const argocd = target.argocd && (same ? cluster : openKube(target.argocd, transport, common));
+  const argocd = target.argocd && (same ? cluster : openKube(target.argocd, apart(), common));
   // Argo CD lives in the cluster that it deploys to, where the target does not say otherwise.
   const kubes = { cluster, argocd: argocd ?? cluster };
-  const aws = options.cloud?.(times.heard('aws', transport), common);
+  const aws = options.cloud?.(times.heard('aws', apart()), common);
   const kube = (endpoint: 'cluster' | 'argocd'): Kube => kubes[endpoint];
   const cloud = (): Cloud => aws ?? notConfigured(target.name, 'aws');
   const endpoints: Endpoint[] = [
@@ -83,6 +87,7 @@ export function openWorld(options: WorldOptions): Promise<World> {
   };
   const world: ReadWorld = {
     clock,
+    hurry: (ms) => haste.hurry(ms),
     serverTime: () => times.read(),
     kube: (endpoint) => sealed(kube(endpoint)),
     cloud: aws?.reader ?? noCloud(target.name),

@@ -1,4 +1,5 @@
 import pRetry from 'p-retry';
+import type { Haste } from './haste.ts';
 import { CannotSee } from './trouble.ts';
 
 export interface RetryOptions {
@@ -10,14 +11,29 @@ export interface RetryOptions {
   readonly patience: number;
 }
 
-export const READ_RETRIES: RetryOptions = { retries: 4, delay: 100, patience: 30_000 };
+export interface ReadOptions {
+  readonly retry?: RetryOptions;
+  readonly haste?: Haste;
+}
+
+const READ_RETRIES: RetryOptions = { retries: 4, delay: 100, patience: 30_000 };
 
 /**
  * Reads are asked again when that may help: throttled, 5xx, no answer. Bounded, with jitter; a Retry-After is obeyed. Only
  * for reads: a write is never sent again by a library (docs/runs.md, "Trouble").
  */
-export function readAgain<T>(read: () => Promise<T>, options: RetryOptions = READ_RETRIES): Promise<T> {
+export function readAgain<T>(
+  what: string,
+  read: () => Promise<T>,
+  { retry = READ_RETRIES, haste }: ReadOptions,
+  endpoint?: 'aws',
+): Promise<T> {
+  return haste ? haste.within(what, (signal) => retried(read, retry, signal), endpoint) : retried(read, retry);
+}
+
+function retried<T>(read: () => Promise<T>, options: RetryOptions, signal?: AbortSignal): Promise<T> {
   return pRetry(read, {
+    ...(signal && { signal }),
     retries: options.retries,
     minTimeout: options.delay,
     maxTimeout: options.delay * 32,

@@ -117,3 +117,11 @@ test('without a login to AWS, the two commands of the error keep the volumes', a
   assertCode(await place.program.run([...run, ...config, '--yes']), 8);
   expect(writtenKinds()).toEqual(['persistentvolumes']);
 });
+
+test.each(['ec2', 'statefulsets'])('the volumes are kept while each read of %s hangs', async (resource) => {
+  await place.fault({ resource }, { delayMs: 900_000 });
+  const child = place.start(['run', 'protect-data', '--target', 'sandbox', '--param', 'namespace=shop', '--yes']);
+  await expect.poll(writtenKinds, { timeout: 50_000 }).toContain('persistentvolumes');
+  child.kill('SIGKILL');
+  await child;
+});

@@ -1,6 +1,7 @@
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { CANNOT_SEE, type KubeReader } from '../../ports/read-world.ts';
+import { shortRun } from '../../model/short-run.ts';
+import { CANNOT_SEE, type KubeObject, type KubeReader } from '../../ports/read-world.ts';
 
 const NAMED = 5;
 
@@ -12,25 +13,38 @@ export async function neighboursText(
   namespace: string,
   volumes: readonly PvFacts[],
   kube: KubeReader,
+  run: string | undefined,
 ): Promise<string | undefined> {
   const exposed = volumes.filter(({ claim, policy }) => claim && claim.namespace !== namespace && policy === 'Delete');
   if (exposed.length === 0) return undefined;
-  const leaving = await leavingClaims(kube);
+  const [leaving, going] = await Promise.all([
+    ifSeen(kube.facts('v1', 'PersistentVolumeClaim', {}, (claim) => isLeaving(claim) && claim.metadata.uid)),
+    // the claims of a namespace are deleted only after its pods
+    ifSeen(kube.facts('v1', 'Namespace', {}, ({ metadata }) => metadata.deletionTimestamp && metadata.name)),
+  ]);
   const hit = exposed.filter(
-    ({ claim, phase }) => ['Released', 'Failed'].includes(phase) || leaving.has(claim?.uid ?? ''),
+    ({ claim, phase }) =>
+      ['Released', 'Failed'].includes(phase) || leaving.has(claim?.uid ?? '') || going.has(claim?.namespace ?? ''),
   );
   const names = [...new Set(hit.flatMap(({ claim }) => claim?.namespace ?? []))].toSorted();
   if (names[0] === undefined) return undefined;
   const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
-  return `disks of namespace ${names.slice(0, NAMED).join(', ')}${more} are about to be DELETED with their claims. If that is not meant, run keep-volumes for ${names.length > 1 ? 'each' : 'it'} now`;
+  const beside = run === undefined ? '' : `. While this run is open, add --alongside ${shortRun(run)} --because "…"`;
+  return `disks of namespace ${names.slice(0, NAMED).join(', ')}${more} are about to be DELETED with their claims. If that is not meant, run keep-volumes for ${names.length > 1 ? 'each' : 'it'} now${beside}`;
 }
 
-/** Their uids. Rights often end at one namespace, and this look must not stop its protection. */
-async function leavingClaims(kube: KubeReader): Promise<Set<string | undefined>> {
+/** A StatefulSet with `whenScaled: Delete` gives the claim to the pod that it is about to delete. The claim of an ephemeral volume has another name. */
+function isLeaving({ metadata: { name, deletionTimestamp, ownerReferences = [] } }: KubeObject): boolean {
+  return (
+    deletionTimestamp !== undefined ||
+    ownerReferences.some((one) => one.kind === 'Pod' && name.endsWith(`-${one.name}`))
+  );
+}
+
+/** Rights often end at one namespace, and this look must not stop its protection. */
+async function ifSeen<T>(read: Promise<readonly T[]>): Promise<Set<T>> {
   try {
-    return new Set(
-      await kube.facts('v1', 'PersistentVolumeClaim', {}, ({ metadata }) => metadata.deletionTimestamp && metadata.uid),
-    );
+    return new Set(await read);
   } catch (error) {
     if (isDrctlError(error, CANNOT_SEE)) return new Set();
     throw error;

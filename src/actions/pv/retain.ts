@@ -18,12 +18,13 @@ import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { nearestWord } from '../../model/nearest.ts';
-import { CANNOT_SEE, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { CANNOT_SEE, PROTECTION_WAITS, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { retainPv } from './retain-change.ts';
 import { showLine } from '../next.ts';
 import { neighboursText } from './neighbours.ts';
+import { tooLateText } from './too-late.ts';
 
 const input = z
   .strictObject({
@@ -72,6 +73,8 @@ interface Seen {
   readonly meant: string | undefined;
   /** Looked for only once the volumes of this namespace are kept: they do not wait for it. */
   readonly neighbours: string | undefined;
+  /** Of volumes that went before this run could keep them. */
+  readonly lost: string | undefined;
 }
 
 /**
@@ -89,8 +92,14 @@ export const pvRetain = defineAction<ReadWorld, Input, Seen>({
   touches: () => onEitherCluster({ verbs: ['patch'], kinds: ['PersistentVolume'], worst: 'safe' }),
   observe,
   plan(given, seen, situation) {
-    const planned = plan(given, seen, situation);
-    return planned.effect === 'blocked' ? planned : { ...planned, ...mindOf(seen.neighbours, planned.mind) };
+    const { lost, volumes } = seen;
+    const planned: Planned =
+      lost !== undefined && volumes.length === 0
+        ? { effect: 'satisfied', because: 'no volume is left to be kept' }
+        : plan(given, seen, situation);
+    return planned.effect === 'blocked'
+      ? planned
+      : { ...planned, ...(lost !== undefined && { lost }), ...mindOf(seen.neighbours, planned.mind) };
   },
 });
 
@@ -120,7 +129,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const isUnclear =
     (claimed.length === 0 && given.ifAny !== true) || facts.some((pv) => pv.policy !== 'Retain' && mayBeOurs(pv));
   const isUrgent = claimed.some(({ policy }) => policy !== 'Retain');
-  const disks = isUnclear && !only ? await disksIn(given.namespace, world, situation).catch(laterIf(isUrgent)) : [];
+  const disks =
+    isUnclear && !only ? await unlessLate(isUrgent, world, () => disksIn(given.namespace, world, situation)) : [];
   const freed = new Set(disks.flatMap(({ pv }) => (pv && mayBeOurs(pv) ? [pv.name] : [])));
   const chosen = [
     ...claimed,
@@ -152,7 +162,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     missing: (only ? [] : (given.names ?? [])).filter((name) => !there.has(name)),
     again: only !== undefined,
     neighbours:
-      given.namespace === undefined || isUrgent ? undefined : await neighboursText(given.namespace, facts, kube),
+      given.namespace === undefined || isUrgent
+        ? undefined
+        : await neighboursText(given.namespace, facts, kube, situation.run),
+    lost: isUrgent || only ? undefined : await tooLateText(given, facts, situation),
     meant: isAllGone
       ? nearestWord(
           given.namespace ?? '',
@@ -175,12 +188,22 @@ async function disksIn(
   });
 }
 
-/** Volumes that are surely in danger do not wait for a cloud that fails. Once they are kept, the next look reports the failure. */
-function laterIf(isUrgent: boolean): (error: unknown) => never[] {
-  return (error) => {
-    if (isUrgent && isDrctlError(error, CANNOT_SEE)) return [];
+/** Volumes that are surely in danger do not wait for a cloud that fails or hangs. Once they are kept, the next look reports the failure. */
+async function unlessLate<T>(
+  isUrgent: boolean,
+  world: ReadWorld,
+  read: () => Promise<readonly T[]>,
+): Promise<readonly T[]> {
+  if (!isUrgent) return read();
+  const end = world.hurry?.(PROTECTION_WAITS);
+  try {
+    return await read();
+  } catch (error) {
+    if (isDrctlError(error, CANNOT_SEE)) return [];
     throw error;
-  };
+  } finally {
+    end?.();
+  }
 }
 
 async function seenInCloud<T>(look: () => Promise<readonly T[]>): Promise<readonly T[]> {

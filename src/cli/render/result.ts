@@ -119,9 +119,9 @@ function proofOf(state: RunState, width: number): string[] {
 
 /** Beside the verdict, also where there is none. */
 function lostTexts(state: RunState): string[] {
-  if (!state.proof || !isOver(state)) return [];
+  if (!isOver(state)) return [];
   const lost = lostIn(state);
-  return lost.length === 0 ? [withoutKnownLoss(state.proof.findings)] : lost;
+  return lost.length === 0 && state.proof ? [withoutKnownLoss(state.proof.findings)] : lost;
 }
 
 function doneTexts(state: RunState): string[] {

@@ -1,7 +1,7 @@
 import { DrctlError } from '../../model/errors.ts';
 import type { CloudAccess, CloudIdentity } from '../../model/target.ts';
 import type { Cloud, CloudOptions, OpenCloud } from '../../world/cloud.ts';
-import { READ_RETRIES, readAgain } from '../../world/retry.ts';
+import { readAgain } from '../../world/retry.ts';
 import type { Transport } from '../../world/transport.ts';
 import { CannotSee, SendFailed } from '../../world/trouble.ts';
 import type { AskCloud, Clients } from './ask.ts';
@@ -29,7 +29,7 @@ function openAws(access: CloudAccess, transport: Transport, options: CloudOption
   };
   const ask: AskCloud = (what, call) => {
     let renewed = false;
-    return readAgain(async () => {
+    const attempt = async () => {
       try {
         clients ??= clientsOf(access, handler(transport, options.userAgent));
         return await call(await clients);
@@ -40,7 +40,8 @@ function openAws(access: CloudAccess, transport: Transport, options: CloudOption
         renewed ||= first;
         throw new CannotSee(what, first ? { ...failure, again: true } : failure, 'aws');
       }
-    }, options.retry ?? READ_RETRIES);
+    };
+    return readAgain(what, attempt, options, 'aws');
   };
   return {
     reader: cloudReader(ask),

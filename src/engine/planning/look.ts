@@ -38,6 +38,9 @@ export interface PlanContext extends Told {
   /** As `done` in `Situation`, by step. */
   readonly doneIn?: (step: string) => readonly Change[];
   readonly saved?: Situation['saved'];
+  readonly before?: Situation['before'];
+  /** Hears of each step of a plan as soon as it was looked at. */
+  readonly onStep?: (step: PlannedStep) => void;
 }
 
 /** What one look at a step found. `input` and `seen` are there when the action could look at all. */
@@ -146,6 +149,7 @@ function situationOf(instance: Instance, out: PlanContext): Situation {
     ...(out.beside !== undefined && { beside: out.beside }),
     ...toldOf(out),
     ...(out.overridesOf && { overrides: out.overridesOf(instance.id) }),
+    ...(out.before && { before: out.before }),
     ...(out.saved && { saved: out.saved }),
     ...(doneIn && { done: () => doneIn(instance.id) }),
     ...(justDoneIn && { justDone: () => justDoneIn(instance.id) }),

@@ -60,7 +60,10 @@ export async function assemble(request: PlanRequest, out: PlanContext): Promise<
   return finish(await lookAtAll(request, env, out, request.onceDone), request, out);
 }
 
-function recoversAny({ runbook }: PlanRequest, { catalogue }: PlanContext): boolean {
+export function recoversAny(
+  { runbook }: Pick<PlanRequest, 'runbook'>,
+  { catalogue }: Pick<PlanContext, 'catalogue'>,
+): boolean {
   return runbook.phases.some(({ steps }) => steps.some(({ uses }) => actionOf(catalogue, uses).recovers !== undefined));
 }
 
@@ -139,7 +142,9 @@ async function planStep(
       limit(async () => {
         const look = await lookUnlessSettled(instance, env, out, onceDone);
         looks.set(instance.id, look);
-        return plannedStepOf(look, out);
+        const planned = plannedStepOf(look, out);
+        out.onStep?.(planned);
+        return planned;
       }),
     ),
   );

@@ -32,8 +32,9 @@ import { runLanes } from './lanes.ts';
 import type { PlanContext } from '../planning/look.ts';
 import { overridesIn, type GivenOverrides } from '../questions/override.ts';
 import { endingOf, endingOfError, type Ending, type RunResult } from './outcome.ts';
+import { recoversAny } from '../planning/plan.ts';
 import { verbsOfKinds } from '../planning/preflight.ts';
-import { prove } from './prove.ts';
+import { prove, volumesBeforeIn } from './prove.ts';
 import { Recorder } from '../performing/recorder.ts';
 import { stillProtected } from './regressed.ts';
 import { withUnprotected } from './unprotected.ts';
@@ -97,6 +98,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       overridesOf: (step) => overridesIn(recorder.state, step),
       doneIn: (step) => doneIn(recorder.state, step),
       justDoneIn: (step) => justDoneIn(recorder.state, step, begunAfter),
+      ...(!recoversAny(request, request) && { before: () => volumesBeforeIn(recorder.state, request.store.blobs) }),
       saved: () => [...(request.savedEarlier ?? []), ...savedIn(recorder.state)],
     },
     environment: () => environmentIn(recorder.state, base),

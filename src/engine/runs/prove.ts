@@ -1,10 +1,11 @@
 import { isProven, worstFirst, type Finding } from '../../model/proof.ts';
 import type { Blobs } from '../../ports/blobs.ts';
-import type { EndangeredClaim, Prover, Recovered, VolumeBefore } from '../../ports/prover.ts';
+import type { EndangeredClaim, Prover, Recovered } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
+import type { VolumeBefore } from '../../model/volume-before.ts';
 import { overridesIn } from '../questions/override.ts';
 import { recoveredBy } from '../planning/recovered.ts';
 import type { RunContext } from '../steps/run-context.ts';
@@ -63,14 +64,13 @@ export async function recoveredIn(
   const givenUp = overridden(state, 'no-volume');
   const setAside = setAsideIn(state);
   const endangered = endangeredIn(state, recovered?.places ?? []);
-  const volumes = state.opened?.volumes;
   const [began] = Object.values(state.steps)
     .map(({ startedAt }) => startedAt)
     .toSorted();
   return (
     recovered && {
       ...recovered,
-      ...(volumes !== undefined && { before: JSON.parse(await blobs.get(volumes)) as VolumeBefore[] }),
+      ...(state.opened?.volumes !== undefined && { before: await volumesBeforeIn(state, blobs) }),
       ...(began !== undefined && { began }),
       ...(chosen.length > 0 && { chosen }),
       ...(givenUp.length > 0 && { givenUp }),
@@ -80,6 +80,11 @@ export async function recoveredIn(
       ...(planning.contexts && { contexts: planning.contexts }),
     }
   );
+}
+
+/** None where the run has not written them down. */
+export async function volumesBeforeIn({ opened }: Pick<RunState, 'opened'>, blobs: Blobs): Promise<VolumeBefore[]> {
+  return opened?.volumes === undefined ? [] : (JSON.parse(await blobs.get(opened.volumes)) as VolumeBefore[]);
 }
 
 /** Handles of the volumes whose claims were deleted: each such Change proves that its volume is kept. */

@@ -20,6 +20,7 @@ import { endedInstances, findRegressed } from './regressed.ts';
 import { approve, begunAtAll, driverWordOf, planFor, protectFirst } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
 import { stands } from '../questions/standing-answers.ts';
+import { hurried } from './hurry.ts';
 
 export interface ResumeRequest extends RunRequest {
   readonly takeOver: boolean;
@@ -176,7 +177,7 @@ async function planAnew(
   const { state } = context.recorder;
   if (state.actedSince(state.carriedTo) && !hasOnlyProtected(state, context)) return undefined;
   const begun = begunAtAll(state) ? { env: context.environment(), began: new Set(Object.keys(state.steps)) } : {};
-  return planFor({ ...request, ...begun }, identity, onceDoneIn(state));
+  return hurried(request.world, (onStep) => planFor({ ...request, ...begun }, identity, onceDoneIn(state), onStep));
 }
 
 /** The whole plan, here, and a step has begun to act on it. */

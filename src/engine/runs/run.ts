@@ -24,6 +24,8 @@ import { environmentOf } from '../planning/environment.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { planLease } from '../cluster/lease.ts';
 import type { Ending, RunResult } from './outcome.ts';
+import { hurried } from './hurry.ts';
+import type { PlanContext } from '../planning/look.ts';
 import { assemble, planOf, type PlanRequest } from '../planning/plan.ts';
 import { missingPermissions } from '../planning/preflight.ts';
 import {
@@ -50,7 +52,7 @@ export interface OpenRequest extends RunRequest {
   readonly alongside?: { readonly run: string; readonly because: string };
   readonly drill?: string;
   readonly after?: NonNullable<RunOpened['after']>;
-  /** Reads what the last look will compare with. Absent: the runbook recovers nothing. */
+  /** Reads what later looks will compare with. Absent: the runbook neither recovers nor keeps volumes. */
   readonly volumesBefore?: () => Promise<Recovered['before']>;
 }
 
@@ -58,7 +60,10 @@ export interface OpenRequest extends RunRequest {
 export async function openRun(request: OpenRequest): Promise<RunResult> {
   const { identity, plan, volumes } = await unlessInterrupted(request.drain, async () => {
     const found = await new IdentityGuard(request.target, request.world, request.clock).verify();
-    return { identity: found, plan: await planFor(request, found, new Set()), volumes: await stored(request) };
+    const before = await stored(request);
+    const look = (onStep?: PlanContext['onStep']) => planFor(request, found, new Set(), onStep);
+    // a plan that was reviewed is compared with a whole one
+    return { identity: found, volumes: before, plan: await (request.reviewed ? look() : hurried(request.world, look)) };
   });
   const lacking = lackingIn(plan, phasesUntil(request.runbook, request.untilPhase), request.skip);
   if (lacking.missing.length > 0 && (await protectionIn(plan, request)).length === 0) throw notPermitted(plan);
@@ -151,6 +156,7 @@ export async function planFor(
     Pick<DriveRequest, 'kinds' | 'store'>,
   identity: Identity | undefined,
   onceDone: ReadonlySet<string>,
+  onStep?: PlanContext['onStep'],
 ): Promise<Plan> {
   const planRequest: PlanRequest = {
     runbook: request.runbook,
@@ -163,7 +169,7 @@ export async function planFor(
     ...(request.env && { env: request.env }),
     ...(request.began && { began: request.began }),
   };
-  const out = planContextOf(request);
+  const out = { ...planContextOf(request), ...(onStep && { onStep }) };
   const { phases, looks } = await assemble(planRequest, out);
   const ways = proxyReadsAhead(phases, looks, environmentOf(request.parameters, request.target, out.impactAt), out);
   const missing = await missingPermissions(phases, request.kinds, request.world, ways);

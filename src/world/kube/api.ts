@@ -2,7 +2,7 @@ import { messageOf } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { ExchangeFailed, failureOfExchange, type Incoming, type Outgoing } from '../exchange.ts';
-import { READ_RETRIES, readAgain, type RetryOptions } from '../retry.ts';
+import { readAgain, type ReadOptions } from '../retry.ts';
 import { REQUEST_DEADLINE, type Transport, type Wire } from '../transport.ts';
 import { CannotSee, SendFailed, type Failure } from '../trouble.ts';
 import { kubeAnswerOf, type KubeAnswer } from './answers.ts';
@@ -20,10 +20,9 @@ export interface KubeCall {
   readonly accept?: string;
 }
 
-export interface KubeApiOptions {
+export interface KubeApiOptions extends ReadOptions {
   readonly userAgent: string;
   readonly clock: Clock;
-  readonly retry?: RetryOptions;
   readonly timeoutMs?: number;
 }
 
@@ -57,7 +56,7 @@ export class KubeApi {
   /** The object, or the API server's refusal as it is. Throws CannotSee when neither can be had. */
   async ask(call: KubeCall): Promise<KubeAnswer> {
     let renewed = false;
-    return readAgain(async () => {
+    const attempt = async (): Promise<KubeAnswer> => {
       const answer = await this.#answer(call);
       if (!('failure' in answer)) return answer;
       if (answer.failure.trouble === 'unauthorized' && !renewed) {
@@ -66,7 +65,8 @@ export class KubeApi {
       }
       if (answer.failure.again || answer.status === undefined) throw new CannotSee(call.what, answer.failure);
       return answer;
-    }, this.#options.retry ?? READ_RETRIES);
+    };
+    return readAgain(call.what, attempt, this.#options);
   }
 
   /** The object. Throws CannotSee for everything else. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRetain } from '../../../src/actions/pv/retain.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { claimObject, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
@@ -28,4 +29,41 @@ it.each([{ terminating: true }, { phase: 'Failed' }])('a stop at %j first says h
   const input = { namespace: 'shop', claims: ['data'], from: { data: 'blog/old' } };
   const planned = await planIn(pvRebind, input, { objects: [namespaceObject(), nodeObject(), pv], noCloud: true });
   expect(blockedBecause(planned).split('\n')[1]).toMatch(/^first keep the disk.*pv-0.*Retain/);
+});
+
+const withMetadata = (one: KubeObject, more: object): KubeObject => ({
+  ...one,
+  metadata: { ...one.metadata, ...more },
+});
+const ofPod = (name: string) =>
+  withMetadata(claimObject({ uid: 'theirs' }), { ownerReferences: [{ kind: 'Pod', name }] });
+
+it.each([
+  [
+    'whose namespace is being deleted',
+    withMetadata(namespaceObject(), { deletionTimestamp: '2026-11-20T10:00:00Z' }),
+    true,
+  ],
+  ['of a member that is scaled away', ofPod('kafka-0'), true],
+  ['of an ephemeral volume', ofPod('data'), false],
+])('a claim next door %s', async (_, object, isTold) => {
+  const other = pvObject({ name: 'other', handle: 'vol-1', uid: 'theirs', policy: 'Delete', phase: 'Bound' });
+  const { mind = '' } = await planIn(
+    pvRetain,
+    { namespace: 'blog' },
+    { objects: [pvObject({ claim: 'blog/files' }), other, object] },
+  );
+  expect(mind.includes('about to be DELETED')).toBe(isTold);
+});
+
+it.each([
+  ['beside another one', {}, [pvObject()], true],
+  ['as the last one', {}, [], true],
+  ['with policy Retain', { policy: 'Retain' }, [pvObject()], false],
+  ['in another namespace', { namespace: 'blog' }, [pvObject()], false],
+])('a volume went after the run began, %s', async (_, more, objects, isLost) => {
+  const went = { name: 'pv-9', handle: 'vol-9', namespace: 'shop', claim: 'files', policy: 'Delete', ...more };
+  const planned = await planIn(pvRetain, { namespace: 'shop' }, { objects }, { before: () => Promise.resolve([went]) });
+  expect(planned.effect).toBe('satisfied');
+  expect(JSON.stringify(planned).includes('too late for shop/files (vol-9)')).toBe(isLost);
 });

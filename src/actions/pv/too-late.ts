@@ -1,0 +1,24 @@
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import type { Situation } from '../../model/action.ts';
+
+const NAMED = 5;
+
+/**
+ * A deletion goes on while a person reads the plan. Names the volumes that had policy Delete when the run began, and went before it kept them.
+ * `volumes` are all that the cluster has now. Sentences without a last full stop; undefined where none went.
+ */
+export async function tooLateText(
+  { namespace, names }: { readonly namespace?: string | undefined; readonly names?: readonly string[] | undefined },
+  volumes: readonly PvFacts[],
+  { before, done }: Situation,
+): Promise<string | undefined> {
+  const safe = new Set([...volumes, ...(done?.() ?? []).map(({ object }) => object)].map(({ name }) => name));
+  const went = ((await before?.()) ?? []).filter(
+    (one) =>
+      one.policy === 'Delete' && !safe.has(one.name) && (names?.includes(one.name) ?? one.namespace === namespace),
+  );
+  if (went.length === 0) return undefined;
+  const each = went.slice(0, NAMED).map((one) => `${one.namespace}/${one.claim} (${one.handle ?? one.name})`);
+  const more = went.length > NAMED ? ` and ${went.length - NAMED} more` : '';
+  return `drctl came too late for ${each.join(', ')}${more}. The PersistentVolume had policy Delete, and is gone. Its disk is probably DELETED. Look for a snapshot or a backup`;
+}

@@ -1,0 +1,38 @@
+import { formatDuration } from '../model/duration.ts';
+import { CannotSee } from './trouble.ts';
+
+/** In ms. */
+const LOOK_EVERY = 250;
+
+/** A server that hangs holds a read for minutes, with its retries. While data waits for protection, such a read is given up early. */
+export class Haste {
+  /** One for each caller that is in a hurry now. */
+  readonly #limits = new Set<{ readonly ms: number }>();
+
+  /** As `ReadWorld.hurry`. */
+  hurry(ms: number): () => void {
+    const limit = { ms };
+    this.#limits.add(limit);
+    return () => void this.#limits.delete(limit);
+  }
+
+  /** `read` is one request with its retries. Throws CannotSee, and aborts `signal`, once it has taken longer than somebody in a hurry allows. */
+  async within<T>(what: string, read: (signal: AbortSignal) => Promise<T>, endpoint?: 'aws'): Promise<T> {
+    const [began, giveUp] = [performance.now(), new AbortController()];
+    const late = Promise.withResolvers<never>();
+    const timer = setInterval(() => {
+      const passed = [...this.#limits].find(({ ms }) => performance.now() - began > ms);
+      if (!passed) return;
+      const reason = `no answer within ${formatDuration(passed.ms)}, and protection does not wait for it`;
+      late.reject(
+        new CannotSee(what, { trouble: 'unreachable', effect: 'not-performed', again: true, reason }, endpoint),
+      );
+      giveUp.abort();
+    }, LOOK_EVERY);
+    try {
+      return await Promise.race([read(giveUp.signal), late.promise]);
+    } finally {
+      clearInterval(timer);
+    }
+  }
+}
