@@ -3,6 +3,7 @@ import type { OwnVolume, Use, Uses } from './candidate.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
 import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
+import { isOnDisk } from './same-disk.ts';
 import { ec2VolumeIdOf, isDisk } from './volume-handle.ts';
 import { snapshotSourcesIn } from './volume-snapshots.ts';
 
@@ -87,7 +88,7 @@ export function laterUses(
 ): Use[] {
   const isOwn = ({ claim: user, volume, handle }: Use): boolean =>
     user === claim &&
-    (volume === pv.name || (handle === undefined ? volume === cloud?.madeFor.pv : handle === pv.handle));
+    (volume === pv.name || (handle === undefined ? volume === cloud?.madeFor.pv : isOnDisk(pv, handle)));
   // several claims may share a file system
   const ofDisk = isDisk(pv) ? byHandle.get(pv.handle ?? '') : [];
   const ofVolume = byVolume.get(pv.name)?.filter(({ handle = pv.handle }) => handle === pv.handle);

@@ -1,5 +1,7 @@
 import type { PvFacts } from './persistent-volume.ts';
 
+type Place = Pick<PvFacts, 'driver' | 'handle' | 'zone'>;
+
 /** The CSI driver that has taken over from each in-tree plug-in (kubernetes: csi-translation-lib/plugins). Handles of EBS have one spelling anyway. */
 const SUCCESSORS: Readonly<Record<string, string>> = {
   gcePersistentDisk: 'pd.csi.storage.gke.io',
@@ -12,7 +14,7 @@ const SUCCESSORS: Readonly<Record<string, string>> = {
 export const MIGRATED = Object.keys(SUCCESSORS);
 
 /** Gives one text to those of `all` that are on one disk, also where one of them names it by the in-tree plug-in and another by the CSI driver. */
-export function diskKeysOf(all: readonly PvFacts[]): (pv: PvFacts) => string | undefined {
+export function diskKeysOf(all: readonly Place[]): (pv: Place) => string | undefined {
   const drivers = new Set(Object.values(SUCCESSORS));
   const byName = Map.groupBy(
     all.filter(({ driver = '' }) => drivers.has(driver)),
@@ -25,8 +27,16 @@ export function diskKeysOf(all: readonly PvFacts[]): (pv: PvFacts) => string | u
   };
 }
 
+/** The same for one volume, and a handle as `normaliseHandle` writes it. */
+export function isOnDisk(pv: Place, handle: string): boolean {
+  if (pv.handle === handle) return true;
+  const other = { driver: handle.split('/')[0] ?? '', handle };
+  const keyOf = diskKeysOf([pv, other]);
+  return keyOf(pv) === keyOf(other);
+}
+
 /** Google's driver writes `projects/P/zones/Z/disks/NAME`, and its plug-in only the name. The case of an Azure id does not matter. */
-function nameOf({ driver = '', handle = '' }: PvFacts): string {
+function nameOf({ driver = '', handle = '' }: Place): string {
   return handle
     .slice(driver.length + 1)
     .replace(/^projects\/.*\/disks\//, '')
@@ -34,6 +44,6 @@ function nameOf({ driver = '', handle = '' }: PvFacts): string {
 }
 
 /** Two zones of Google may each have a disk of one name. */
-function isInZone({ handle = '' }: PvFacts, zone: string | undefined): boolean {
+function isInZone({ handle = '' }: Place, zone: string | undefined): boolean {
   return zone === undefined || !handle.includes('/zones/') || handle.includes(`/zones/${zone}/`);
 }

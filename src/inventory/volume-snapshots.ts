@@ -1,5 +1,6 @@
 import { isForbidden, type KubeObject, type KubeReader } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
+import { isMadeAfter } from './lately.ts';
 import { normaliseHandle } from './volume-handle.ts';
 
 export const CONTENT = { apiVersion: 'snapshot.storage.k8s.io/v1', kind: 'VolumeSnapshotContent' };
@@ -73,6 +74,17 @@ export function snapshotSourcesIn(objects: readonly KubeObject[], fallback: stri
       const [driver = '', time] = [textAt(content, 'spec', 'driver'), content.metadata.creationTimestamp];
       return claim && handle ? { namespace, claim, handle: normaliseHandle(driver, handle), time } : [];
     });
+}
+
+/** Those of one namespace that may be from before the incident start. */
+export function sourcesBefore(
+  objects: readonly KubeObject[],
+  namespace: string,
+  impactAt: string | undefined,
+): SnapshotSource[] {
+  return snapshotSourcesIn(objects, namespace).filter(
+    (one) => one.namespace === namespace && !isMadeAfter(one.time, impactAt),
+  );
 }
 
 /** By the id in EC2: the claim of which a VolumeSnapshot was taken. */

@@ -82,7 +82,11 @@ function leaderLines([older, newer]: Pair, { namespace, database }: Members): st
   const ifNewer = `if ${newer.claim} has the newer data`;
   if (adoption)
     return [`${ifNewer}, make it the primary: --choose ${namespace}/${database.metadata.name}=${newer.claim}`];
-  if (groupsOf) return [`${ifNewer}, ${withoutMemberText(older.claim)}`];
+  if (groupsOf)
+    return [
+      `${ifNewer}, ${withoutMemberText(older.claim)}`,
+      `if it has the older data, do the same without ${newer.claim}`,
+    ];
   const choose = `--choose ${namespace}/${older.claim}=`;
   if (newer.source.startsWith('snap-') && newer.latest < Infinity)
     return [`${ifNewer}, give that to ${older.claim} too: ${choose}${newer.source}`];
@@ -97,7 +101,7 @@ function leaderLines([older, newer]: Pair, { namespace, database }: Members): st
 
 /** kube/apply stops where a database has more claims than members, and prints the command that leaves one out. */
 function withoutMemberText(claim: string): string {
-  return `start without the member of ${claim}. First lower the replicas in the manifest. Then override this stop, with --accept-definition. Leave that member out when drctl asks`;
+  return `start without the member of ${claim}. First set the replicas in the manifest to the number of the others. Then override this stop, with --accept-definition. Leave that member out when drctl asks`;
 }
 
 /** Older data that does harm without leading: the log of a member, or the controller of a Kafka. */

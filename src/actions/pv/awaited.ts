@@ -2,13 +2,14 @@ import { servedOf } from '../../inventory/flux.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
 import { inUseAt } from '../../inventory/operators/in-use.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
-/** Names of the claims of a namespace for which there are volumes. Of a database only those that are of its members. */
+/** Names of the claims of a namespace for which there are volumes, or dumped snapshots. Of a database only those that are of its members. */
 export async function awaitedIn(
   namespace: string,
-  databases: readonly KubeObject[],
+  { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
   kube: KubeReader,
   { impactAt }: Pick<Situation, 'impactAt'>,
 ): Promise<string[]> {
@@ -29,7 +30,15 @@ export async function awaitedIn(
       return own.filter((one) => !members.includes(one)).map(({ claim }) => claim?.name);
     }),
   );
-  return here.flatMap(({ claim }) => (claim && !passed.has(claim.name) ? claim.name : []));
+  // A member that only a snapshot tells of may have been the last leader. Where claims name the primary, `askPrimary` asks about it.
+  const elected = databases.filter(
+    (one) =>
+      !operatorOf(one)?.adoption && !owned.some(({ owners }) => owners.includes(`${one.kind} ${one.metadata.name}`)),
+  );
+  const copied = sourcesBefore(objects, namespace, impactAt)
+    .map(({ claim }) => claim)
+    .filter((claim) => elected.some((one) => operatorOf(one)?.marksOf(one, claim)));
+  return [...here.flatMap(({ claim }) => claim?.name ?? []), ...copied].filter((name) => !passed.has(name));
 }
 
 /** Names of databases that are there, of operators that take over claims only while their resource is new. */

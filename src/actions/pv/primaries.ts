@@ -4,6 +4,7 @@ import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
+import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import type { Planned } from '../../model/action.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
@@ -146,16 +147,23 @@ function copiedLast(
 /** A schedule takes the snapshots of all members within this many milliseconds. */
 const ONE_ROUND = 3_600_000;
 
-/** By claim: the time of its last snapshot before the incident start. Snapshots that drctl took do not count. */
-export function lastCopies(snapshots: readonly CloudSnapshot[], impactAt: string | undefined): Map<string, string> {
-  const before = snapshots.filter(
-    ({ startTime, tags }) => tags[STEP_TAG] === undefined && !isMadeAfter(startTime, impactAt),
-  );
-  return new Map(
-    before
-      .toSorted((a, b) => a.startTime.localeCompare(b.startTime))
-      .flatMap(({ madeFor: { name }, startTime }) => (name === undefined ? [] : [[name, startTime] as const])),
-  );
+/** A dump without times may be the latest. */
+const UNDATED = '9999-01-01T00:00:00Z';
+
+/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. Snapshots that drctl took do not count. */
+export function lastCopies(
+  namespace: string,
+  { copies, manifests }: { readonly copies: readonly CloudSnapshot[]; readonly manifests: readonly KubeObject[] },
+  impactAt: string | undefined,
+): Map<string, string> {
+  const inCloud = copies
+    .filter(({ startTime, tags }) => tags[STEP_TAG] === undefined && !isMadeAfter(startTime, impactAt))
+    .flatMap(({ madeFor: { name }, startTime }) => (name === undefined ? [] : [[name, startTime] as const]));
+  const dated = new Set(copies.map(({ volumeId }) => volumeId));
+  const dumped = sourcesBefore(manifests, namespace, impactAt)
+    .filter(({ handle }) => !dated.has(handle))
+    .map(({ claim, time }) => [claim, time ?? UNDATED] as const);
+  return new Map([...inCloud, ...dumped].toSorted(([, a], [, b]) => a.localeCompare(b)));
 }
 
 function isOf(database: string, claim: string, { versions, kind, marksOf }: Operator): boolean {
@@ -335,6 +343,7 @@ function questionOf(namespace: string, { name, members, absent, by }: Adopted): 
         ? snapshotsOf(namespace)
         : `look for it; it may be under another claim: drctl volumes --namespace ${namespace}`,
       `if you find its volume, or a snapshot: --choose ${namespace}/${absent}=VOLUME`,
+      `if its volume is not on EC2, add a PersistentVolume for claim ${absent} to the manifests: --accept-definition --because "…"`,
       ...members.map(
         (member) => `to go on with ${member}, and without what only ${absent} had: --choose ${database}=${member}`,
       ),

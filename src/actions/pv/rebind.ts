@@ -156,8 +156,8 @@ export const pvRebind = defineAction<ReadWorld, Input, Seen>({
 
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const { endpoint, cluster } = situation;
-  const { claims, databases, objects } = await wantedClaims(given, world, situation, (databases) =>
-    awaitedIn(given.namespace, databases, world.kube(endpoint), situation),
+  const { claims, databases, objects } = await wantedClaims(given, world, situation, (databases, objects) =>
+    awaitedIn(given.namespace, { databases, objects }, world.kube(endpoint), situation),
   );
   const { claims: all, unclear } = await withEarlierVolumes(
     claims,
@@ -236,7 +236,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     matches: all,
     chosen: { ...given.choose, ...choicesIn(given.namespace, situation.choices) },
     impactAt: situation.impactAt,
-    copied: lastCopies(seen.copies, situation.impactAt),
+    copied: lastCopies(given.namespace, seen, situation.impactAt),
   });
   const late = tooLate(given.namespace, all, adopted, leaves ? [] : seen.running);
   if (late) return late;

@@ -5,6 +5,7 @@ import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
+import { diskKeysOf } from '../../inventory/same-disk.ts';
 import { classFactsOf, type ClassFacts } from '../../inventory/storage-class.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
@@ -126,7 +127,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),
   );
   const dumped = dumpedIn(objects, pvs, situation);
-  const handles = new Set(dumped.map((one) => pvFactsOf(one).handle));
+  const dumps = dumped.map(pvFactsOf);
+  const diskOf = diskKeysOf([...pvs, ...dumps]);
+  const handles = new Set(dumps.map(diskOf));
   const named = [...handles, ...claims.map(({ chosen }) => chosen)];
   const disks = named.flatMap((one) => ec2VolumeIdOf(one) ?? []);
   const [seen, classes] = await Promise.all([
@@ -150,15 +153,10 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
     earlier: earlierIn([...old, ...dumped], claims, given.namespace),
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
-    replacements: await replacementsIn(
-      seen,
-      { known: pvs, dumped: dumped.map(pvFactsOf) },
-      world.cloud,
-      situation.impactAt,
-    ),
+    replacements: await replacementsIn(seen, { known: pvs, dumped: dumps }, world.cloud, situation.impactAt),
     copied: await copiedClaims(given.namespace, seen, world, situation),
     off: await machinesOff(seen, world),
-    over: pvs.filter((pv) => isDisk(pv) && handles.has(pv.handle)),
+    over: pvs.filter((pv) => isDisk(pv) && handles.has(diskOf(pv))),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { isOnDisk } from '../../inventory/same-disk.ts';
 import type { Planned } from '../../model/action.ts';
 import { unusedClaimLine } from '../next.ts';
 import { type Bare, volumeIn } from './bare-disks.ts';
@@ -35,7 +36,7 @@ export function takenTwice(found: readonly Found[]): Planned | undefined {
 export function usedAlready(found: readonly Found[], over: readonly PvFacts[]): Planned | undefined {
   for (const { match, bare } of found) {
     const { handle } = bare.dump ? pvFactsOf(bare.dump) : {};
-    const pv = handle === undefined ? undefined : over.find((one) => one.handle === handle);
+    const pv = handle === undefined ? undefined : over.find((one) => isOnDisk(one, handle));
     if (!pv) continue;
     const of = pv.claim ? `, of claim ${pv.claim.namespace}/${pv.claim.name}` : '';
     return {

@@ -14,7 +14,8 @@ export const elastic: Operator = {
   kind: 'Elasticsearch',
   resource: 'elasticsearches',
   pause: { field: 'eck.k8s.elastic.co/managed', value: 'false' },
-  marksOf: byName((name) => `elasticsearch-data-${name}-es-.+-`),
+  marksOf: (database, claim) =>
+    ofAnyNodeSet(database, claim) ?? (nodeSetOf(database, claim) === undefined ? undefined : {}),
   allClaimsOf: (database) => listAt(database, 'spec', 'nodeSets').flatMap((set) => claimsOf(database, set)),
   // Elasticsearch docs: "Snapshot and restore", other backup methods
   harmOfOlder: () => 'Elasticsearch may lose data silently if its nodes start with data of different moments',
@@ -24,11 +25,18 @@ export const elastic: Operator = {
 
 const DATA = 'elasticsearch-data';
 
+/** Also of one that the manifest does not have any more. */
+const ofAnyNodeSet = byName((name) => `${DATA}-${name}-es-.+-`);
+
 /** A node set that keeps nothing has a volume of that name in its pod, mostly an emptyDir (ECK docs, "Volume claim templates"). */
 function claimsOf({ metadata }: KubeObject, set: unknown): string[] {
   const keepsNothing = listAt(set, 'podTemplate', 'spec', 'volumes').some((one) => textAt(one, 'name') === DATA);
-  const stem = `${DATA}-${metadata.name}-es-${textAt(set, 'name') ?? ''}-`;
-  return keepsNothing ? [] : numbered(stem, numberAt(set, 'count'));
+  const declared = listAt(set, 'volumeClaimTemplates').flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
+  // the operator adds its own template only where there is none (`AppendDefaultPVCs`)
+  const templates = declared.length > 0 || keepsNothing ? declared : [DATA];
+  return templates.flatMap((name) =>
+    numbered(`${name}-${metadata.name}-es-${textAt(set, 'name') ?? ''}-`, numberAt(set, 'count')),
+  );
 }
 
 function nodeSetOf(database: KubeObject, claim: string): unknown {
@@ -38,6 +46,8 @@ function nodeSetOf(database: KubeObject, claim: string): unknown {
 function storageOf(database: KubeObject, claim: string): Storage | undefined {
   const set = nodeSetOf(database, claim);
   if (set === undefined) return undefined;
-  const template = listAt(set, 'volumeClaimTemplates').find((one) => textAt(one, 'metadata', 'name') === DATA);
+  const template = listAt(set, 'volumeClaimTemplates').find((one) =>
+    claim.startsWith(`${textAt(one, 'metadata', 'name') ?? ''}-${database.metadata.name}-es-`),
+  );
   return storageIn(fieldOf(template, 'spec'));
 }

@@ -272,3 +272,14 @@ it.each([
   expect(misfit({})?.because).toContain(`claims ${claim}.`);
   expect(misfit(spec)).toBeUndefined();
 });
+
+it('each claim template of a nodeSet gives claims', () => {
+  const volumeClaimTemplates = ['elasticsearch-data', 'more'].map((name) => ({
+    metadata: { name },
+    spec: ofClass(name),
+  }));
+  const database = { ...elastic('a', 1), spec: { nodeSets: [{ name: 'a', count: 1, volumeClaimTemplates }] } };
+  const claims = expectedClaimsOf({ namespace: 'shop', awaited: [`${ES}-a-0`] }, [database]);
+  expect(claims.map(({ name }) => name)).toEqual([`${ES}-a-0`, 'more-db-es-a-0']);
+  expect(operatorOf(database)?.storageOf?.(database, 'more-db-es-a-0', [])?.storageClass).toBe('more');
+});

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { isOnDisk } from '../../../src/inventory/same-disk.ts';
 import { ec2Volume, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { planIn } from '../planning.ts';
 
@@ -63,4 +64,34 @@ it('protection goes on where only snapshots are left', async () => {
   const satisfied = { effect: 'satisfied', because: 'no volume of shop is found; EC2 has 1 snapshot of them' };
   expect(await planIn(ebsSnapshot, GIVEN, named)).toEqual(satisfied);
   expect(await planIn(ebsMark, { namespace: 'shop' }, tagged)).toEqual(satisfied);
+});
+
+it.each([
+  ['postgresql.cnpg.io/v1', 'Cluster', 1, 'db-1', 'db-2'],
+  ['postgres-operator.crunchydata.com/v1', 'PostgresCluster', [{ name: 'a' }], 'db-a-aaaa-pgdata', 'db-a-bbbb-pgdata'],
+])(
+  '%s is not brought back without a member that only a VolumeSnapshot names',
+  async (apiVersion, kind, instances, left, last) => {
+    const database = {
+      path: '/m/db.yaml',
+      text: JSON.stringify({ apiVersion, kind, metadata: { name: 'db' }, spec: { instances } }),
+    };
+    const objects = [
+      namespaceObject(),
+      nodeObject(),
+      pvObject({ claim: `shop/${left}`, driver: 'rbd.csi.ceph.com', handle: 'a' }),
+    ];
+    const planAt = (time: string) =>
+      planIn(pvRebind, GIVEN, { objects, files: [database, ...dumpOf(`shop/${last}`, 'b', time)] }, { impactAt });
+    expect(await planAt(LATE)).toMatchObject({ effect: 'blocked', because: expect.stringContaining(last) as string });
+    expect(await planAt('2026-11-20T10:30:00Z')).toMatchObject({ effect: 'changes' });
+  },
+);
+
+it.each([
+  ['azureDisk', '/MC/disks/a', 'disk.csi.azure.com//mc/disks/a', true],
+  ['gcePersistentDisk', 'a', 'pd.csi.storage.gke.io/projects/p/zones/z/disks/a', true],
+  ['gcePersistentDisk', 'b', 'pd.csi.storage.gke.io/projects/p/zones/z/disks/a', false],
+])('the in-tree volume %s %s is the source %s: %s', (driver, name, source, isSame) => {
+  expect(isOnDisk({ driver, handle: `${driver}/${name}` }, source)).toBe(isSame);
 });
