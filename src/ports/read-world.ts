@@ -157,6 +157,21 @@ export interface ReadWorld {
 /** For `hurry`. A pod that is deleted has 30 s by default, and may be all that keeps a claim. */
 export const PROTECTION_WAITS = 8_000;
 
+/** Reads while data waits for its protection. */
+export async function inHurry<T>({ hurry }: Pick<ReadWorld, 'hurry'>, read: () => Promise<T>): Promise<T> {
+  const end = hurry?.(PROTECTION_WAITS);
+  try {
+    return await read();
+  } finally {
+    end?.();
+  }
+}
+
+/** The read failed only because of `hurry`. With more time, the server may answer. */
+export function isTooSlow(error: unknown): boolean {
+  return error instanceof Error && 'isTooSlow' in error;
+}
+
 export interface ServerTime {
   /** Milliseconds since the epoch by the API server's clock; by this machine's where the two are the same, or nothing answered yet. */
   readonly now: number;

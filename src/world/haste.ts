@@ -4,6 +4,10 @@ import { CannotSee } from './trouble.ts';
 /** In ms. */
 const LOOK_EVERY = 250;
 
+class TooSlow extends CannotSee {
+  readonly isTooSlow = true;
+}
+
 /** A server that hangs holds a read for minutes, with its retries. While data waits for protection, such a read is given up early. */
 export class Haste {
   /** One for each caller that is in a hurry now. */
@@ -25,7 +29,7 @@ export class Haste {
       if (!passed) return;
       const reason = `no answer within ${formatDuration(passed.ms)}, and protection does not wait for it`;
       late.reject(
-        new CannotSee(what, { trouble: 'unreachable', effect: 'not-performed', again: true, reason }, endpoint),
+        new TooSlow(what, { trouble: 'unreachable', effect: 'not-performed', again: true, reason }, endpoint),
       );
       giveUp.abort();
     }, LOOK_EVERY);

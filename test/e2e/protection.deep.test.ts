@@ -118,8 +118,13 @@ test('without a login to AWS, the two commands of the error keep the volumes', a
   expect(writtenKinds()).toEqual(['persistentvolumes']);
 });
 
-test.each(['ec2', 'statefulsets'])('the volumes are kept while each read of %s hangs', async (resource) => {
-  await place.fault({ resource }, { delayMs: 900_000 });
+test.each([
+  [{ resource: 'ec2' }, 900_000],
+  [{ resource: 'ec2', verb: 'CreateTags' }, 900_000],
+  [{ resource: 'statefulsets' }, 900_000],
+  [{ resource: 'selfsubjectaccessreviews' }, 9_000],
+])('the volumes are kept while %j hangs', async (match, delayMs) => {
+  await place.fault(match, { delayMs });
   const child = place.start(['run', 'protect-data', '--target', 'sandbox', '--param', 'namespace=shop', '--yes']);
   await expect.poll(writtenKinds, { timeout: 50_000 }).toContain('persistentvolumes');
   child.kill('SIGKILL');

@@ -120,3 +120,22 @@ test('a loss that shows only after its step has ended is kept for the last scree
   expect(await bench.resume({ script: answers({}) })).toMatchObject({ exit: 'done' });
   expect(foldRun(bench.place.runs.get('run-1')?.lines ?? []).steps['a']?.lost).toBe('a day is lost');
 });
+
+test('protection that is refused for one key goes on with the other keys, and with the protection behind it', async () => {
+  const a = { uses: 'toy/keep', forEach: '["b7", "y"]', with: { also: '${{ each.key }}' } };
+  const bench = new Bench(runbookOf({ first: { a, c: { uses: 'toy/keep' }, d: {} } }));
+  bench.world.fault = (request) => (/ b7( |$)/.test(request) ? new ToySendError('forbidden') : undefined);
+  expect(await bench.run()).toMatchObject({ exit: 'refused' });
+  expect([...bench.world.boxes.keys()].toSorted()).toEqual(['c', 'y']);
+});
+
+test('before a blocked step, protection that waits keeps none of another phase waiting', async () => {
+  const first: PhaseLike = { a: { uses: 'toy/keep', verify: [boxCheck('false')] } };
+  const third: PhaseLike = { e: { with: { boxes: { e: 'on' }, blocked: 'wall' } } };
+  const bench = new Bench(
+    runbookOf({ first, second: { c: { uses: 'toy/keep' } }, third }, { needs: { second: [], third: [] } }),
+  );
+  bench.world.set('wall', {});
+  await bench.run({ script: ({ kind }) => (kind === 'confirm' ? 'yes' : 'pause') });
+  expect([...bench.world.boxes.keys()].toSorted()).toEqual(['a', 'c', 'wall']);
+});

@@ -184,7 +184,7 @@ const BUSY = 'waits for Flux to end what it has begun';
 function suspend(one: FluxFacts, situation: Situation): Item[] {
   const items = holdItems(heldOf(one), true, 'Flux neither applies nor deletes anything for it', situation);
   if (items.length > 0 || !one.isBusy) return items;
-  return [{ key: labelOf(one), changes: [], ready: 0, because: leavingText(one) ?? BUSY }];
+  return [{ key: labelOf(one), changes: [], ready: 0, because: leavingText(one) ?? `${BUSY} for ${labelOf(one)}` }];
 }
 
 /** Only a kept volume outlives an uninstall that has begun. */

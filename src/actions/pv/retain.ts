@@ -18,7 +18,7 @@ import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { nearestWord } from '../../model/nearest.ts';
-import { CANNOT_SEE, PROTECTION_WAITS, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { CANNOT_SEE, inHurry, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { retainPv } from './retain-change.ts';
@@ -165,7 +165,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
       given.namespace === undefined || isUrgent
         ? undefined
         : await neighboursText(given.namespace, facts, kube, situation.run),
-    lost: isUrgent || only ? undefined : await tooLateText(given, facts, situation),
+    lost: isUrgent || only ? undefined : await tooLateText(given, facts, world, situation),
     meant: isAllGone
       ? nearestWord(
           given.namespace ?? '',
@@ -195,14 +195,11 @@ async function unlessLate<T>(
   read: () => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
   if (!isUrgent) return read();
-  const end = world.hurry?.(PROTECTION_WAITS);
   try {
-    return await read();
+    return await inHurry(world, read);
   } catch (error) {
     if (isDrctlError(error, CANNOT_SEE)) return [];
     throw error;
-  } finally {
-    end?.();
   }
 }
 

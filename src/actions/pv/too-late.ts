@@ -1,5 +1,9 @@
+import { isThere } from '../../inventory/disks.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
+import { isDrctlError } from '../../model/errors.ts';
+import { CANNOT_SEE, inHurry, type ReadWorld } from '../../ports/read-world.ts';
 
 const NAMED = 5;
 
@@ -10,15 +14,33 @@ const NAMED = 5;
 export async function tooLateText(
   { namespace, names }: { readonly namespace?: string | undefined; readonly names?: readonly string[] | undefined },
   volumes: readonly PvFacts[],
+  world: ReadWorld,
   { before, done }: Situation,
 ): Promise<string | undefined> {
   const safe = new Set([...volumes, ...(done?.() ?? []).map(({ object }) => object)].map(({ name }) => name));
-  const went = ((await before?.()) ?? []).filter(
+  const gone = ((await before?.()) ?? []).filter(
     (one) =>
       one.policy === 'Delete' && !safe.has(one.name) && (names?.includes(one.name) ?? one.namespace === namespace),
   );
+  // somebody may have set policy Retain by hand in time
+  const there = await disksLeft(
+    gone.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []),
+    world,
+  );
+  const went = gone.filter(({ handle = '' }) => !there.includes(handle));
   if (went.length === 0) return undefined;
   const each = went.slice(0, NAMED).map((one) => `${one.namespace}/${one.claim} (${one.handle ?? one.name})`);
   const more = went.length > NAMED ? ` and ${went.length - NAMED} more` : '';
   return `drctl came too late for ${each.join(', ')}${more}. The PersistentVolume had policy Delete, and is gone. Its disk is probably DELETED. Look for a snapshot or a backup`;
+}
+
+/** None where the cloud cannot be asked. */
+async function disksLeft(ids: readonly string[], world: ReadWorld): Promise<string[]> {
+  if (ids.length === 0) return [];
+  try {
+    return (await inHurry(world, () => world.cloud.volumes({ ids }))).filter(isThere).map(({ id }) => id);
+  } catch (error) {
+    if (isDrctlError(error, CANNOT_SEE) || isDrctlError(error, 'NotConfigured')) return [];
+    throw error;
+  }
 }

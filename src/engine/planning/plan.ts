@@ -13,6 +13,7 @@ import {
 } from '../../model/plan.ts';
 import type { Runbook, Step } from '../../model/runbook.ts';
 import type { Identity, Target } from '../../model/target.ts';
+import { isTooSlow } from '../../ports/read-world.ts';
 import { environmentOf, instancesOf, type Environment, type Instance } from './environment.ts';
 import { actionOf, inputOf, lookAt, plannedStepOf, touchesOf, type Look, type PlanContext } from './look.ts';
 import { phasesWithConsequences } from './foreseen.ts';
@@ -144,7 +145,10 @@ async function planStep(
         looks.set(instance.id, look);
         const planned = plannedStepOf(look, out);
         out.onStep?.(planned);
-        return planned;
+        // it is to protect as soon as its server answers, within its envelope
+        return planned.protects && isTooSlow(look.cannotSee)
+          ? { ...planned, effect: 'unknown' as const, envelope: touchesOf(look, out) }
+          : planned;
       }),
     ),
   );

@@ -3,7 +3,7 @@ import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
 import { changesOf, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
-import type { AccessQuery, ReadWorld } from '../../ports/read-world.ts';
+import { type AccessQuery, isTooSlow, type ReadWorld } from '../../ports/read-world.ts';
 import { kindOf } from './kind-of.ts';
 import type { ProxyRead } from './proxy-reads.ts';
 
@@ -142,7 +142,8 @@ async function reviewed(permission: Permission, world: ReadWorld): Promise<Verdi
       ? await world.cloud.permitted(permission.write)
       : await world.kube(permission.endpoint).access(permission.access);
   } catch (error) {
-    return { allowed: false, reason: `cannot be asked: ${messageOf(error)}` };
+    // a slow answer is no refusal: the write itself will show
+    return { allowed: isTooSlow(error), reason: `cannot be asked: ${messageOf(error)}` };
   }
 }
 

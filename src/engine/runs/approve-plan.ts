@@ -109,7 +109,7 @@ function newServerQuestion(servers: readonly string[], target: string): Ask {
 /** One line a step: what is not known yet is named by what it waits for, and told whole in the plan. */
 function effectText(step: PlannedStep): string {
   const changes = changesOf(step).length;
-  if (step.effect === 'unknown') return `known after ${step.until ?? 'an earlier step'}`;
+  if (step.effect === 'unknown') return step.until === undefined ? 'known at its turn' : `known after ${step.until}`;
   if (step.effect === 'changes' && changes > 0) return counted(changes, 'change');
   return `${step.effect}, ${step.because}`;
 }

@@ -5,8 +5,8 @@ import { PROTECTION_WAITS, type ReadWorld } from '../../ports/read-world.ts';
 const SLOWER = 3;
 
 /**
- * The plan of a run waits for no read that hangs, once one step is known that has data to protect. The step of that read is then blocked, and the
- * run looks at it again after the protection. `plan` calls `onStep` with each step as soon as it has looked at it.
+ * The plan of a run waits for no read that hangs, once one step is known that has data to protect. The run looks at the step of that read
+ * again. `plan` calls `onStep` with each step as soon as it has looked at it.
  */
 export async function hurried<T>(
   { clock, hurry }: Pick<ReadWorld, 'clock' | 'hurry'>,

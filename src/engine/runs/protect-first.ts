@@ -3,6 +3,7 @@ import { changesOf, stepsOf, type MissingPermission, type Plan, type PlannedStep
 import type { Phase } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
 import type { RunState } from '../../journal/fold.ts';
+import { inHurry } from '../../ports/read-world.ts';
 import { alone } from '../questions/approvals.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { unblock } from '../steps/converge.ts';
@@ -12,6 +13,7 @@ import { actionOf, isProtection } from '../planning/look.ts';
 import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
 import { runStep } from '../steps/step.ts';
+import { startLanes, stopAllOnError, throwWorst } from './lanes.ts';
 import { NOT_PROTECTED } from './unprotected.ts';
 
 /** What a run would meet later, and can be known now. */
@@ -39,9 +41,12 @@ export async function protectionIn(
   { kinds, world }: Pick<DriveRequest, 'kinds' | 'world'>,
 ): Promise<readonly PlannedStep[]> {
   const all = stepsOf(plan).filter(({ protects }) => protects);
-  const steps = [...all.filter((step) => changesOf(step).length > 0), ...all.filter(isWaiting)];
-  const missing = await Promise.all(
-    steps.map((step) => missingPermissions([{ id: step.phase, title: '', needs: [], steps: [step] }], kinds, world)),
+  // one that is unknown, and waits for no other step, was too slow for the plan
+  const slow = all.filter(({ effect, until }) => effect === 'unknown' && until === undefined);
+  const steps = [...all.filter((step) => changesOf(step).length > 0), ...slow, ...all.filter(isWaiting)];
+  if (plan.missing.length === 0) return steps;
+  const missing = await inHurry(world, () =>
+    Promise.all(steps.map((step) => missingPermissions(alone(step), kinds, world))),
   );
   return steps.filter((_, index) => missing[index]?.length === 0);
 }
@@ -66,13 +71,22 @@ export function hasOnlyProtected(
   });
 }
 
-/** False: the run drains. */
+/** Phases go side by side, as they would in the run: a deployer that is busy keeps no backup waiting. False: the run drains. */
 export async function protect(steps: readonly PlannedStep[], context: RunContext): Promise<boolean> {
   const isOver = context.drain.protecting();
   let isWhole = true;
-  try {
-    for (const instance of steps.flatMap((step) => instanceOf(step.id, context)))
+  const run = async (some: readonly PlannedStep[]): Promise<boolean> => {
+    for (const instance of some.flatMap((step) => instanceOf(step.id, context)))
       if ((await runStep(instance, context)) === 'stopped') isWhole = false;
+    return true;
+  };
+  try {
+    const lanes = startLanes(context.runbook.phases, async ({ id }, needs) => {
+      await Promise.all(needs);
+      return stopAllOnError(run(steps.filter((step) => step.phase === id && !isWaiting(step))), context);
+    });
+    throwWorst(await Promise.allSettled(lanes));
+    await run(steps.filter(isWaiting));
   } finally {
     isOver();
   }

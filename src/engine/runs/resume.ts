@@ -20,7 +20,6 @@ import { endedInstances, findRegressed } from './regressed.ts';
 import { approve, begunAtAll, driverWordOf, planFor, protectFirst } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
 import { stands } from '../questions/standing-answers.ts';
-import { hurried } from './hurry.ts';
 
 export interface ResumeRequest extends RunRequest {
   readonly takeOver: boolean;
@@ -177,7 +176,7 @@ async function planAnew(
   const { state } = context.recorder;
   if (state.actedSince(state.carriedTo) && !hasOnlyProtected(state, context)) return undefined;
   const begun = begunAtAll(state) ? { env: context.environment(), began: new Set(Object.keys(state.steps)) } : {};
-  return hurried(request.world, (onStep) => planFor({ ...request, ...begun }, identity, onceDoneIn(state), onStep));
+  return planFor({ ...request, ...begun, isUrgent: true }, identity, onceDoneIn(state));
 }
 
 /** The whole plan, here, and a step has begun to act on it. */

@@ -61,9 +61,9 @@ export async function openRun(request: OpenRequest): Promise<RunResult> {
   const { identity, plan, volumes } = await unlessInterrupted(request.drain, async () => {
     const found = await new IdentityGuard(request.target, request.world, request.clock).verify();
     const before = await stored(request);
-    const look = (onStep?: PlanContext['onStep']) => planFor(request, found, new Set(), onStep);
     // a plan that was reviewed is compared with a whole one
-    return { identity: found, volumes: before, plan: await (request.reviewed ? look() : hurried(request.world, look)) };
+    const isUrgent = request.reviewed === undefined;
+    return { identity: found, volumes: before, plan: await planFor({ ...request, isUrgent }, found, new Set()) };
   });
   const lacking = lackingIn(plan, phasesUntil(request.runbook, request.untilPhase), request.skip);
   if (lacking.missing.length > 0 && (await protectionIn(plan, request)).length === 0) throw notPermitted(plan);
@@ -100,7 +100,9 @@ export async function approve(
   const { missing, blocked } = lackingOf(plan, context, request);
   if (missing.length > 0) await protectOnly(plan, await protectionIn(plan, request), missing, context);
   else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked })) return undefined;
-  return begunAtAll(context.recorder.state) ? endingNow(context, false) : endingUnapproved(context);
+  if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
+  const open = stepsOf(plan).flatMap(({ id, protects, effect }) => (protects && effect === 'changes' ? id : []));
+  return withUnprotected(endingNow(context, false), context, open);
 }
 
 /**
@@ -149,14 +151,13 @@ function unlessInterrupted<T>(drain: Drain, look: () => Promise<T>): Promise<T> 
   return Promise.race([look(), interrupted]);
 }
 
-/** The plan of a runbook against the world as it is; also what `drctl plan` prints. */
+/** The plan of a runbook against the world as it is; also what `drctl plan` prints. With `isUrgent` it is `hurried`. */
 export async function planFor(
   request: Omit<PlanRequest, 'onceDone' | 'identity'> &
     Parameters<typeof planContextOf>[0] &
-    Pick<DriveRequest, 'kinds' | 'store'>,
+    Pick<DriveRequest, 'kinds' | 'store'> & { readonly isUrgent?: boolean },
   identity: Identity | undefined,
   onceDone: ReadonlySet<string>,
-  onStep?: PlanContext['onStep'],
 ): Promise<Plan> {
   const planRequest: PlanRequest = {
     runbook: request.runbook,
@@ -169,11 +170,14 @@ export async function planFor(
     ...(request.env && { env: request.env }),
     ...(request.began && { began: request.began }),
   };
-  const out = { ...planContextOf(request), ...(onStep && { onStep }) };
-  const { phases, looks } = await assemble(planRequest, out);
-  const ways = proxyReadsAhead(phases, looks, environmentOf(request.parameters, request.target, out.impactAt), out);
-  const missing = await missingPermissions(phases, request.kinds, request.world, ways);
-  const plan = planOf(planRequest, phases, missing, request.impactAt);
+  const look = async (onStep?: PlanContext['onStep']): Promise<Plan> => {
+    const out = { ...planContextOf(request), ...(onStep && { onStep }) };
+    const { phases, looks } = await assemble(planRequest, out);
+    const ways = proxyReadsAhead(phases, looks, environmentOf(request.parameters, request.target, out.impactAt), out);
+    const missing = await missingPermissions(phases, request.kinds, request.world, ways);
+    return planOf(planRequest, phases, missing, request.impactAt);
+  };
+  const plan = await (request.isUrgent ? hurried(request.world, look) : look());
   return isEmpty(plan) ? plan : { ...plan, lease: await planLease(request.world, request.store, request.run) };
 }
 

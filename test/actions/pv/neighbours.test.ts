@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRetain } from '../../../src/actions/pv/retain.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { claimObject, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2Volume, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
 it.each([
@@ -60,10 +60,16 @@ it.each([
   ['beside another one', {}, [pvObject()], true],
   ['as the last one', {}, [], true],
   ['with policy Retain', { policy: 'Retain' }, [pvObject()], false],
+  ['and its disk is there', { handle: 'vol-5' }, [pvObject()], false],
   ['in another namespace', { namespace: 'blog' }, [pvObject()], false],
 ])('a volume went after the run began, %s', async (_, more, objects, isLost) => {
   const went = { name: 'pv-9', handle: 'vol-9', namespace: 'shop', claim: 'files', policy: 'Delete', ...more };
-  const planned = await planIn(pvRetain, { namespace: 'shop' }, { objects }, { before: () => Promise.resolve([went]) });
+  const planned = await planIn(
+    pvRetain,
+    { namespace: 'shop' },
+    { objects, volumes: [ec2Volume('vol-5', { tags: {} })] },
+    { before: () => Promise.resolve([went]) },
+  );
   expect(planned.effect).toBe('satisfied');
-  expect(JSON.stringify(planned).includes('too late for shop/files (vol-9)')).toBe(isLost);
+  expect(JSON.stringify(planned).includes('too late for shop/files (vol-')).toBe(isLost);
 });
