@@ -8,6 +8,7 @@ import { listAt, textAt } from '../inventory/fields.ts';
 import { expressionsOf } from '../engine/planning/cel.ts';
 import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { checkedThrough } from '../engine/planning/proxy-reads.ts';
+import { ifSeen } from '../inventory/unless-forbidden.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
@@ -25,7 +26,7 @@ interface RbacFlags extends ParameterFlags {
   readonly state?: string | undefined;
   readonly json: boolean;
   readonly runbook: string;
-  readonly user: string;
+  readonly user?: string | undefined;
   /** Whose API server is asked for kinds that nothing here knows. */
   readonly target?: string | undefined;
   /** Only the rights that the current user does not have. */
@@ -35,10 +36,17 @@ interface RbacFlags extends ParameterFlags {
 }
 
 /** EC2 tells of concrete volumes only, so a plan asks it: `drctl plan` lists what is missing there. */
-async function missingOn(roles: readonly Json[], flags: RbacFlags, tools: Toolbox): Promise<Json[]> {
+async function missingOn(
+  rolesFor: (user: string | undefined) => readonly Json[],
+  flags: RbacFlags,
+  tools: Toolbox,
+): Promise<Json[]> {
   const { world, close } = await tools.openWorld(targetOf(flags.target, tools), { userAgent: 'rbac' });
   try {
-    return await missingRoles(roles, world.kube('cluster'));
+    const user = flags.user ?? (await ifSeen(world.caller()))?.kubernetes;
+    if (user === undefined)
+      process.stderr.write('warning: drctl cannot tell who you are. Name the user with --user.\n');
+    return await missingRoles(rolesFor(user), world.kube('cluster'));
   } finally {
     await close();
   }
@@ -63,8 +71,9 @@ export async function rbac(flags: RbacFlags): Promise<void> {
   const name = loadRunbook(flags.runbook, tools).runbook.name;
   const anew = [...found.remade].filter((one) => !needs.remade.has(one));
   const namespaces = anew.map((one) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: one } }));
-  const roles = rolesOf(needs, name, flags.user);
-  if (flags.missing === true) return printMissing(await missingOn(roles, flags, tools), flags.json);
+  const rolesFor = (user = 'operator') => rolesOf(needs, name, user);
+  const roles = rolesFor(flags.user);
+  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json);
   const document = { roles: [...namespaces, ...roles], policy: await policyOf(needs.scopes) };
   if (flags.json) process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
   else

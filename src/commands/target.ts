@@ -75,7 +75,7 @@ export class TargetRbac extends BaseCommand {
     ...COMMON_FLAGS,
     ...PARAMETER_FLAGS,
     runbook: Flags.string({ summary: 'The runbook', required: true }),
-    user: Flags.string({ summary: 'Who the roles are bound to', default: 'operator' }),
+    user: Flags.string({ summary: 'Who the roles are bound to. Default: "operator"; with --missing, you' }),
     'within-namespaces': Flags.boolean({
       summary: 'End the rights also at namespaces that the runbook makes again: to be applied anew after a deletion',
     }),

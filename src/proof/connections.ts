@@ -82,12 +82,26 @@ function unusedClaims({ namespace, workloads, pods, claims }: Running, said: Fro
   );
   return ours.flatMap((one) => {
     const own = unused.length > 0 && one.ready > 0 ? pods.filter((pod) => isMadeBy(pod, one)) : undefined;
-    if (!own || own.some((pod) => pod.claims.length > 0)) return [];
-    const hasScratch = own.some((pod) => pod.hasScratch);
+    if (!own) return [];
+    const hasScratch = own.some((pod) => pod.scratch.length > 0);
+    if (own.some((pod) => pod.claims.length > 0)) {
+      // it may keep its logs on a claim, and its data on none
+      const left = unused.find((name) =>
+        own.some((pod) => pod.scratch.some((dir) => isInPlaceOf(dir, pod.name, name))),
+      );
+      return left === undefined
+        ? []
+        : [doubt(`${one.label} has an emptyDir, and no pod mounts ${left}. It may run without its data`)];
+    }
     const claim = unused.find((name) => isNamedAfter(name, one)) ?? (hasScratch ? unused[0] : undefined);
     if (claim === undefined) return [];
     return [doubt(`${one.label} mounts no claim, and no pod mounts ${claim}. It may run without its data`)];
   });
+}
+
+/** The claim is named after that pod, as a StatefulSet does it, or after that volume, as most charts do. */
+function isInPlaceOf(emptyDir: string, pod: string, claim: string): boolean {
+  return claim.endsWith(`-${pod}`) || `-${claim}-`.includes(`-${emptyDir}-`);
 }
 
 /** A pod is given each claim that it names, also where no container gets a path to it. */

@@ -63,8 +63,8 @@ export interface Pod {
   readonly claims: readonly string[];
   /** Those among them that no container mounts. */
   readonly unmounted: readonly string[];
-  /** Some container writes to an emptyDir. */
-  readonly hasScratch: boolean;
+  /** The names of the emptyDirs that its containers mount. */
+  readonly scratch: readonly string[];
   /** It has done its work, as the pod of a Job. */
   readonly hasEnded: boolean;
   /** Who made it: `ReplicaSet web-5d9f`; absent where a person did. */
@@ -148,7 +148,7 @@ export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
   };
 }
 
-function mountsOf(pod: KubeObject): Pick<Pod, 'unmounted' | 'hasScratch'> {
+function mountsOf(pod: KubeObject): Pick<Pod, 'unmounted' | 'scratch'> {
   // an init container has ended, unless it is a sidecar: what the application writes does not reach its volumes
   const sidecars = listAt(pod, 'spec', 'initContainers').filter((one) => textAt(one, 'restartPolicy') === 'Always');
   const containers = [...listAt(pod, 'spec', 'containers'), ...sidecars];
@@ -157,7 +157,9 @@ function mountsOf(pod: KubeObject): Pick<Pod, 'unmounted' | 'hasScratch'> {
   const byUse = Map.groupBy(listAt(pod, 'spec', 'volumes'), (one) => names.has(textAt(one, 'name')));
   return {
     unmounted: containers.length === 0 ? [] : claimsIn(byUse.get(false) ?? []),
-    hasScratch: (byUse.get(true) ?? []).some((one) => fieldOf(one, 'emptyDir') !== undefined),
+    scratch: (byUse.get(true) ?? []).flatMap((one) =>
+      fieldOf(one, 'emptyDir') === undefined ? [] : (textAt(one, 'name') ?? []),
+    ),
   };
 }
 

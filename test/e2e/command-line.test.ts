@@ -282,6 +282,7 @@ test('target rbac --missing prints only what one may not do yet', async () => {
       (viewer.json() as Roles).roles.flatMap(({ rules = [] }) => rules.flatMap((one) => one.verbs)),
     );
     expect(verbs).toContain('patch');
+    expect(viewer.stdout).toContain('"name": "viewer"');
     expect(writesIn(viewer.stdout)).toContainEqual(expect.stringContaining('/persistentvolumes'));
   } finally {
     await place.close();

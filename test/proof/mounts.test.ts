@@ -53,3 +53,15 @@ it.each([
   const spec = { volumes: [data], containers: [{}], initContainers: [{ ...init, volumeMounts: [{ name: 'data' }] }] };
   expect(await wrongWith([workload('StatefulSet', 1)], { ...readyPod('db-0'), spec })).toHaveLength(doubts);
 });
+
+it.each([
+  ['data', true],
+  ['tmp', false],
+])('a workload has a claim for its logs, and the emptyDir %s', async (name, isDoubted) => {
+  const volumes = [
+    { name, emptyDir: {} },
+    { name: 'logs', persistentVolumeClaim: { claimName: 'logs' } },
+  ];
+  const pod = named(podWith(volumes, { volumeMounts: [{ name }, { name: 'logs' }] }), 'web-0');
+  expect((await wrongWith([web], pod)).join().includes('no pod mounts data-db-0')).toBe(isDoubted);
+});

@@ -111,10 +111,12 @@ async function observe(
     ? await surveyArgo(world.kube(situation.endpoint), given, situation, named)
     : undefined;
   const stopped = survey?.all.filter(({ cluster, acts }) => cluster !== 'other' || !acts) ?? [];
-  const known = new Set(stopped.map(({ name }) => `Application ${name}`));
+  // another Argo CD of this cluster writes its marks without the namespace
+  const names = stopped.flatMap(({ name, objectName, cluster }) => (cluster === 'own' ? [name, objectName] : name));
+  const known = new Set(names.map((name) => `Application ${name}`));
   return {
     ...(survey && { survey }),
-    strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey) : undefined,
+    strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey, situation) : undefined,
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
     ...(only && { only }),
   };

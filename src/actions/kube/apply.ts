@@ -167,6 +167,8 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | undef
   const { name, namespace = '' } = object.metadata;
   if (object.kind === 'StatefulSet' && IMMUTABLE.test(dryRun.refused))
     return `correct the file; or, if it is right, first run protect-data, since Argo CD may DELETE claims that have no set. Then let the set be made anew while its pods run on: ${commandLine(['kubectl', '-n', namespace, 'delete', 'statefulset', name, '--cascade=orphan'])}`;
+  if (dryRun.status === 403 && / cannot \w+ resource /.test(dryRun.refused))
+    return 'ask for the rights that this prints: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
   if (dryRun.status !== 409) return undefined;
   const replicas = numberAt(object, 'spec', 'replicas') ?? 1;
   if (!dryRun.refused.includes('.spec.replicas')) return 'if the cluster is right: correct the file';

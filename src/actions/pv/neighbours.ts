@@ -1,7 +1,7 @@
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
-import { isDrctlError } from '../../model/errors.ts';
+import { ifSeen } from '../../inventory/unless-forbidden.ts';
 import { shortRun } from '../../model/short-run.ts';
-import { CANNOT_SEE, type KubeObject, type KubeReader } from '../../ports/read-world.ts';
+import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
 const NAMED = 5;
 
@@ -17,11 +17,13 @@ export async function neighboursText(
 ): Promise<string | undefined> {
   const exposed = volumes.filter(({ claim, policy }) => claim && claim.namespace !== namespace && policy === 'Delete');
   if (exposed.length === 0) return undefined;
-  const [leaving, going] = await Promise.all([
+  // rights often end at one namespace
+  const [claims, namespaces] = await Promise.all([
     ifSeen(kube.facts('v1', 'PersistentVolumeClaim', {}, (claim) => isLeaving(claim) && claim.metadata.uid)),
     // the claims of a namespace are deleted only after its pods
     ifSeen(kube.facts('v1', 'Namespace', {}, ({ metadata }) => metadata.deletionTimestamp && metadata.name)),
   ]);
+  const [leaving, going] = [new Set(claims), new Set(namespaces)];
   const hit = exposed.filter(
     ({ claim, phase }) =>
       ['Released', 'Failed'].includes(phase) || leaving.has(claim?.uid ?? '') || going.has(claim?.namespace ?? ''),
@@ -39,14 +41,4 @@ function isLeaving({ metadata: { name, deletionTimestamp, ownerReferences = [] }
     deletionTimestamp !== undefined ||
     ownerReferences.some((one) => one.kind === 'Pod' && name.endsWith(`-${one.name}`))
   );
-}
-
-/** Rights often end at one namespace, and this look must not stop its protection. */
-async function ifSeen<T>(read: Promise<readonly T[]>): Promise<Set<T>> {
-  try {
-    return new Set(await read);
-  } catch (error) {
-    if (isDrctlError(error, CANNOT_SEE)) return new Set();
-    throw error;
-  }
 }

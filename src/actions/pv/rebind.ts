@@ -344,6 +344,7 @@ function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned 
   return {
     effect: 'blocked',
     because: `no claim of namespace ${given.namespace} is named by ${given.manifests ?? 'the input'}`,
+    mind: `The run may stop: no manifest names a claim of ${given.namespace}`,
     next: [waitingText(survey, seen.databases), `see what survived: drctl volumes --namespace ${given.namespace}`],
   };
 }

@@ -13,12 +13,13 @@ import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { evidenceOf, inventoryOf } from '../../inventory/inventory.ts';
 import { toSave, withSaved } from '../../inventory/saved-volumes.ts';
 import { withSharers } from '../../inventory/survey.ts';
+import { ifSeen } from '../../inventory/unless-forbidden.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { nearestWord } from '../../model/nearest.ts';
-import { CANNOT_SEE, inHurry, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { inHurry, type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { retainPv } from './retain-change.ts';
@@ -194,13 +195,7 @@ async function unlessLate<T>(
   world: ReadWorld,
   read: () => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
-  if (!isUrgent) return read();
-  try {
-    return await inHurry(world, read);
-  } catch (error) {
-    if (isDrctlError(error, CANNOT_SEE)) return [];
-    throw error;
-  }
+  return isUrgent ? ((await ifSeen(inHurry(world, read))) ?? []) : read();
 }
 
 async function seenInCloud<T>(look: () => Promise<readonly T[]>): Promise<readonly T[]> {

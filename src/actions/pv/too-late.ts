@@ -1,9 +1,9 @@
 import { isThere } from '../../inventory/disks.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import { ifSeen } from '../../inventory/unless-forbidden.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
-import { isDrctlError } from '../../model/errors.ts';
-import { CANNOT_SEE, inHurry, type ReadWorld } from '../../ports/read-world.ts';
+import { inHurry, type ReadWorld } from '../../ports/read-world.ts';
 
 const NAMED = 5;
 
@@ -37,10 +37,6 @@ export async function tooLateText(
 /** None where the cloud cannot be asked. */
 async function disksLeft(ids: readonly string[], world: ReadWorld): Promise<string[]> {
   if (ids.length === 0) return [];
-  try {
-    return (await inHurry(world, () => world.cloud.volumes({ ids }))).filter(isThere).map(({ id }) => id);
-  } catch (error) {
-    if (isDrctlError(error, CANNOT_SEE) || isDrctlError(error, 'NotConfigured')) return [];
-    throw error;
-  }
+  const disks = (await ifSeen(inHurry(world, () => world.cloud.volumes({ ids })))) ?? [];
+  return disks.filter(isThere).map(({ id }) => id);
 }

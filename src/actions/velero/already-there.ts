@@ -26,6 +26,13 @@ export function alreadyThere(
     };
   if (inTheWay.length === 0)
     return { effect: 'satisfied', because: `all ${given.expect.length} expected objects are there` };
+  const dead = deadVolumeLines(given.namespace, claims);
+  if (dead.length > 0)
+    return {
+      effect: 'blocked',
+      because: `claim ${inTheWay.join(', ')} has no data, and Velero restores none into a claim that is there`,
+      next: dead,
+    };
   const hollow = claims.flatMap((one) => (hasNoData(one) && one.namesNothing ? one.name : []));
   // pv/set-aside deletes no claim that names a volume, unless it has seen that volume
   if (hollow.length > 0)
@@ -39,4 +46,14 @@ export function alreadyThere(
     because: `claim ${inTheWay.join(', ')} was made again after the disaster, without its data, and Velero restores none into a claim that is there`,
     next: [setAsideLine(given.namespace, inTheWay)],
   };
+}
+
+/** EC2 deletes a restored disk that it may not decrypt. Velero makes no other while the PersistentVolume of that one is left. */
+export function deadVolumeLines(namespace: string, claims: readonly RestoredClaim[]): string[] {
+  const dead = claims.filter(({ state, backup }) => state === 'gone' && backup !== undefined);
+  if (dead.length === 0) return [];
+  return [
+    `before another try, delete each claim whose disk is gone: kubectl -n ${namespace} delete pvc ${dead.map(({ name }) => name).join(' ')}`,
+    `then its PersistentVolume, if that is left: kubectl delete pv ${dead.flatMap(({ on }) => on?.[0] ?? []).join(' ')}`,
+  ];
 }

@@ -2,6 +2,7 @@ import { numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { Planned } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
+import { deadVolumeLines } from './already-there.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
 interface Looked {
@@ -11,6 +12,7 @@ interface Looked {
   /** What of it is there, and no restore has made. */
   readonly others: readonly string[];
   readonly claims: readonly RestoredClaim[];
+  readonly namespace: string;
   readonly veleroNamespace: string;
   /** Milliseconds since 1970, by the clock of the API server. */
   readonly now: number;
@@ -24,7 +26,7 @@ const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidati
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
 export function outcomeOf(
   restore: KubeObject,
-  { missing, others, claims, expect, veleroNamespace, now }: Looked,
+  { missing, others, claims, expect, namespace, veleroNamespace, now }: Looked,
 ): Planned {
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
@@ -46,7 +48,7 @@ export function outcomeOf(
     return {
       effect: 'blocked',
       because: `restore ${name} is ${phase}, and ${without.join(', and ')}: its data did not come back`,
-      next: retryLines(name, veleroNamespace),
+      next: [...retryLines(name, veleroNamespace), ...deadVolumeLines(namespace, claims)],
     };
   const lacking = [
     ...missing,

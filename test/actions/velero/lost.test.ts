@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { alreadyThere } from '../../../src/actions/velero/already-there.ts';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { claimObject, ec2VolumeFor, pvObject, velero } from '../../inventory/objects.ts';
@@ -230,4 +231,11 @@ describe('before anything is stopped', () => {
     expect(await planWith([])).toMatchObject({ effect: 'blocked', lasting: true });
     expect((await planWith([{ ...location, status: { phase: 'Unavailable' } }])).mind).toContain('is not available');
   });
+});
+
+it('a restored claim whose disk is gone must go with its PersistentVolume', () => {
+  const claim = { name: 'data', state: 'gone', backup: 'hourly', on: ['pv-0', 'vol-0'] } as const;
+  expect(JSON.stringify(alreadyThere({ namespace: 'shop', expect: [] }, [claim]))).toMatch(
+    /delete pvc data".*delete pv pv-0"/,
+  );
 });
