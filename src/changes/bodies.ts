@@ -16,6 +16,8 @@ const claimProof = z.union([
     policy: z.literal('Retain'),
     /** What stands behind the PV, for whoever looks at it afterwards. */
     handle: z.string().min(1).optional(),
+    /** The PersistentVolume that the claim gets next, where that is on the same folder. */
+    sameAs: z.string().min(1).optional(),
   }),
   z.strictObject({ unbound: z.literal(true) }),
 ]);

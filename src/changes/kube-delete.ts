@@ -111,12 +111,18 @@ function keptVolume({ object, before, body }: Change): Traces | undefined {
   const name = valueAt(before, 'spec', 'volumeName');
   if (object.kind !== 'PersistentVolumeClaim' || typeof name !== 'string') return undefined;
   const handle = valueAt(body, 'proof', 'handle');
+  const sameAs = valueAt(body, 'proof', 'sameAs');
   const remnant: Remnant = {
     kind: 'volume',
     object: `PersistentVolume ${name}`,
     what: `its claim ${labelOf(object)} was deleted, ${typeof handle === 'string' ? `the volume ${handle} was kept` : 'the PersistentVolume was kept; drctl has not seen its disk'}`,
     takeBack: `kubectl get persistentvolume ${quoted(name)} -o yaml`,
     mind: 'look at what is on it before anybody deletes it',
+    ...(typeof sameAs === 'string' && {
+      kind: 'object',
+      what: `its claim ${labelOf(object)} was deleted. It names the same folder as ${sameAs}`,
+      mind: 'that folder has the recovered data: do not empty it, and keep policy Retain',
+    }),
   };
   // taking back the policy of a volume that has no claim any more would delete it: it is left as what it is, a volume kept
   const volume = { endpoint: object.endpoint, apiVersion: 'v1', kind: 'PersistentVolume', name };

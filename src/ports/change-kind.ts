@@ -41,7 +41,8 @@ export interface Switch {
 
 /** Something that is there because of a Change, and that nobody looks after. */
 export interface Remnant {
-  readonly kind: 'snapshot' | 'volume';
+  /** `object`: it has no data of its own. */
+  readonly kind: 'snapshot' | 'volume' | 'object';
   readonly object: string;
   readonly what: string;
   /** The command for a person; absent where there is none. */

@@ -1,4 +1,4 @@
-import { type DataAge, dataAgeOf, type Origins } from '../../inventory/data-age.ts';
+import { type DataAge, dataAgeOf, lastDisks, type Origins } from '../../inventory/data-age.ts';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -7,6 +7,7 @@ import { LEFT_OUT, siblingsOf } from '../../inventory/operators/members.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
+import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { conflictsIn, factsOf, olderPair, SLACK } from './age-conflicts.ts';
 import type { Adopted } from './primaries.ts';
@@ -16,7 +17,9 @@ import { isOnOwnVolume } from './rebind-item.ts';
 interface Seen {
   readonly matches: readonly Match[];
   readonly manifests: readonly KubeObject[];
-  readonly survey: Pick<Survey, 'volumes'>;
+  readonly survey: Pick<Survey, 'volumes' | 'cloud'>;
+  /** Snapshots of disks of the namespace. */
+  readonly copies: readonly CloudSnapshot[];
   readonly adopted: readonly Adopted[];
   /** Names of those of `adopted` that are there. */
   readonly running: readonly string[];
@@ -36,7 +39,8 @@ export interface AgeVerdict {
  */
 export function mixedAges(namespace: string, seen: Seen, situation: Situation): AgeVerdict {
   const warnings: string[] = [];
-  const known = seen.origins && { ...seen.origins, volumes: seen.survey.volumes, impactAt: situation.impactAt };
+  const last = lastDisks(seen.copies, seen.survey.cloud?.volumes ?? [], situation.impactAt);
+  const known = seen.origins && { ...seen.origins, last, volumes: seen.survey.volumes, impactAt: situation.impactAt };
   const members = seen.matches.filter(({ live }) => live?.labels[LEFT_OUT] !== 'true');
   const ages = known ? members.flatMap((one) => dataAgeOf(one, known) ?? []) : [];
   if (ages.every(({ earliest, source, volume }) => earliest === Infinity && source === volume)) return { warnings };

@@ -150,7 +150,7 @@ function waitFor(
 function remaining(match: Match, pv: PvFacts, situation: Situation): Change[] {
   const { live, claim, newer } = match;
   const changes: Change[] = [];
-  if (newer && live && !live.terminating) changes.push(deleteNewClaim(live, newer, situation));
+  if (newer && live && !live.terminating) changes.push(deleteNewClaim(live, newer, situation, pv));
   const gone = !live || live.terminating || newer !== undefined;
   const isOthers = pv.claim !== undefined && (pv.claim.name !== claim.name || pv.claim.namespace !== claim.namespace);
   const mustForget = isOthers || (pv.claim?.uid !== undefined && (gone || pv.claim.uid !== live.uid));

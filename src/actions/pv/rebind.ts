@@ -197,7 +197,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     copies:
       all.length === 0 ||
       isAdopted ||
-      (!only && matches.some(({ own, live }) => !live && own?.cloud && isRestored(own.cloud, situation))) ||
+      (!only && matches.some(({ own, claim }) => own?.cloud && (claim.chosen ?? isRestored(own.cloud, situation)))) ||
       matches.some((match) => isIdle(match, situation) || match.candidates.length === 0)
         ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation, objects)).map(
             ({ snapshot }) => snapshot,

@@ -148,6 +148,7 @@ function offTexts(state: RunState): string[] {
 const SORTS: Readonly<Partial<Record<Leftover['kind'], string>>> = {
   switch: 'setting',
   snapshot: 'snapshot',
+  object: 'unused object',
   volume: 'volume',
   unverified: 'unchecked step',
 };

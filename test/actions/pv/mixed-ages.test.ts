@@ -2,7 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { guardLabel, type Planned, type Situation } from '../../../src/model/action.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
-import { claimObject, ec2Snapshot, ec2Volume, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import {
+  claimObject,
+  ec2Snapshot,
+  ec2Volume,
+  ec2VolumeFor,
+  namespaceObject,
+  nodeObject,
+  pvObject,
+} from '../../inventory/objects.ts';
 import { AFTER, BEFORE, SINCE } from '../../proof/shop.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
@@ -19,6 +27,7 @@ const WAYS = {
   'released early': { days: ANY, released: '2026-11-19T12:00:00Z' },
   'unused copy': { days: ANY, isFilled: true, isRebuilt: true },
   'used copy': { days: [3], isFilled: true },
+  'replaced disk': { days: ANY, followed: '2026-11-20T03:00:00Z' },
   empty: { days: [0], isNew: true },
   'other driver': { days: [3], driver: 'rbd.csi.ceph.com' },
   'other driver, made by hand': { days: ANY, driver: 'rbd.csi.ceph.com', isNew: true },
@@ -29,6 +38,8 @@ interface Way {
   readonly taken?: string;
   readonly diskMade?: string;
   readonly released?: string;
+  /** When a snapshot was taken of a later disk of the claim, which is gone. */
+  readonly followed?: string;
   readonly driver?: string;
   readonly isNew?: boolean;
   readonly isFilled?: boolean;
@@ -45,6 +56,7 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
   const id = `${driver ? 'image' : 'vol'}-${name}${isNew ? '-new' : ''}`;
   const pv = pvObject({ name, handle: id, claim: `shop/${name}`, uid: `uid-${name}`, ...(driver && { driver }) });
   const status = { phase: isBound ? 'Bound' : 'Released', lastPhaseTransitionTime: released ?? SINCE };
+  const tags = way.followed ? ec2VolumeFor(id, name).tags : {};
   return {
     objects: [
       { ...pv, metadata: { ...pv.metadata, creationTimestamp: way.isRebuilt ? AFTER : createTime }, status },
@@ -54,7 +66,12 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
       ...(driver ? [] : [ec2Volume(id, { createTime, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
       ...(diskMade ? [ec2Volume(`vol-${name}`, { createTime: diskMade })] : []),
     ],
-    snapshots: taken ? [ec2Snapshot(`snap-${name}`, `vol-${way.of ?? name}`, { startTime: taken })] : [],
+    snapshots: [
+      ...(taken ? [ec2Snapshot(`snap-${name}`, `vol-${way.of ?? name}`, { startTime: taken, tags })] : []),
+      ...(way.followed
+        ? [ec2Snapshot(`snap-${name}-later`, `vol-${name}-later`, { startTime: way.followed, tags })]
+        : []),
+    ],
   };
 }
 
@@ -208,4 +225,11 @@ it.each([
     effect: 'changes',
     mind: expect.stringContaining(text) as string,
   });
+});
+
+it.each<[string, Way]>([
+  ['a disk that may be empty', { days: ANY, taken: AFTER }],
+  ['a disk that was replaced', { ...WAYS['fresh copy'], ...WAYS['replaced disk'] }],
+])('a late snapshot of %s does not lead unasked', async (_, way) => {
+  expect(stopsOf(await plan(zalando, { 'pgdata-db-0': way, 'pgdata-db-1': WAYS.snapshot }))).toHaveLength(1);
 });
