@@ -91,6 +91,8 @@ export interface Plan {
   readonly lease?: PlannedLease;
   /** Over everything above but the Lease; two plans with one digest propose the same. */
   readonly digest: Digest;
+  /** Only in a run: a review of a permission was too slow, so `missing` may lack it. */
+  readonly hasOpenReviews?: true;
 }
 
 export interface PlanSummary {

@@ -4,6 +4,12 @@ import { CannotSee } from './trouble.ts';
 /** In ms. */
 const LOOK_EVERY = 250;
 
+interface Limit {
+  readonly ms: number;
+  /** Reads of the cloud that were given up. Many steps ask the same, and must not wait for it one after the other. */
+  readonly hanging: Set<string>;
+}
+
 class TooSlow extends CannotSee {
   readonly isTooSlow = true;
 }
@@ -11,11 +17,11 @@ class TooSlow extends CannotSee {
 /** A server that hangs holds a read for minutes, with its retries. While data waits for protection, such a read is given up early. */
 export class Haste {
   /** One for each caller that is in a hurry now. */
-  readonly #limits = new Set<{ readonly ms: number }>();
+  readonly #limits = new Set<Limit>();
 
   /** As `ReadWorld.hurry`. */
   hurry(ms: number): () => void {
-    const limit = { ms };
+    const limit = { ms, hanging: new Set<string>() };
     this.#limits.add(limit);
     return () => void this.#limits.delete(limit);
   }
@@ -25,8 +31,9 @@ export class Haste {
     const [began, giveUp] = [performance.now(), new AbortController()];
     const late = Promise.withResolvers<never>();
     const timer = setInterval(() => {
-      const passed = [...this.#limits].find(({ ms }) => performance.now() - began > ms);
+      const passed = [...this.#limits].find(({ ms, hanging }) => hanging.has(what) || performance.now() - began > ms);
       if (!passed) return;
+      if (endpoint === 'aws') passed.hanging.add(what);
       const reason = `no answer within ${formatDuration(passed.ms)}, and protection does not wait for it`;
       late.reject(
         new TooSlow(what, { trouble: 'unreachable', effect: 'not-performed', again: true, reason }, endpoint),

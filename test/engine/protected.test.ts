@@ -139,3 +139,11 @@ test('before a blocked step, protection that waits keeps none of another phase w
   await bench.run({ script: ({ kind }) => (kind === 'confirm' ? 'yes' : 'pause') });
   expect([...bench.world.boxes.keys()].toSorted()).toEqual(['a', 'c', 'wall']);
 });
+
+test('protection before a blocked step ends at the phase that --until names', async () => {
+  const first: PhaseLike = { e: { with: { boxes: { e: 'on' }, blocked: 'wall' } }, a: { uses: 'toy/keep' } };
+  const bench = new Bench(runbookOf({ first, second: { c: { uses: 'toy/keep' } } }, { needs: { second: [] } }));
+  bench.world.set('wall', {});
+  await bench.run({ until: 'first', script: ({ kind }) => (kind === 'confirm' ? 'yes' : 'pause') });
+  expect([...bench.world.boxes.keys()].toSorted()).toEqual(['a', 'wall']);
+});

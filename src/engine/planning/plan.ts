@@ -13,7 +13,7 @@ import {
 } from '../../model/plan.ts';
 import type { Runbook, Step } from '../../model/runbook.ts';
 import type { Identity, Target } from '../../model/target.ts';
-import { isTooSlow } from '../../ports/read-world.ts';
+import { isForbidden, isTooSlow } from '../../ports/read-world.ts';
 import { environmentOf, instancesOf, type Environment, type Instance } from './environment.ts';
 import { actionOf, inputOf, lookAt, plannedStepOf, touchesOf, type Look, type PlanContext } from './look.ts';
 import { phasesWithConsequences } from './foreseen.ts';
@@ -96,11 +96,17 @@ async function finish(seen: Assembled, request: PlanRequest, out: PlanContext): 
   const found = { ...seen, phases: await phasesWithConsequences(seen.phases, out) };
   const scopes = (step: PlannedStep): readonly Scope[] => {
     const look = found.looks.get(step.id);
+    // no earlier step gives a right in the cloud, so this one stays blocked
+    if (isForbiddenInCloud(look?.cannotSee)) return [];
     // What a step does whose input is not known yet may concern anything.
     return look && (look.input !== undefined || step.effect !== 'unknown') ? touchesOf(look, out) : ANYTHING;
   };
   const masked = maskEarlier(blockedOverBudget(found.phases, request.runbook.budget), scopes);
   return { looks: found.looks, phases: endHolds(masked, request) };
+}
+
+function isForbiddenInCloud(error: Look['cannotSee']): boolean {
+  return error !== undefined && isForbidden(error) && 'endpoint' in error && error.endpoint === 'aws';
 }
 
 const ANYTHING: readonly Scope[] = (['cluster', 'argocd', 'aws', 'http', 'host'] as const).map((endpoint) => ({

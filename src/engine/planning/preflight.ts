@@ -23,20 +23,21 @@ const MOST_DRY_RUNS = 48;
  * Asks whether the caller may do what is planned, by SelfSubjectAccessReview and EC2 DryRun. "Not allowed" is reliable.
  * "Allowed" is not, because webhooks and policies come later (fact 33). Thousands of Changes with one verb and kind are
  * one question. Only if that is denied, each object is asked about by name (`resourceNames`). `ways` are reads that come
- * later.
+ * later. A review that a hurry gives up is no refusal, and calls `onTooSlow`.
  */
 export async function missingPermissions(
   phases: readonly PlannedPhase[],
   kinds: ReadonlyMap<string, ChangeKind>,
   world: ReadWorld,
   ways: readonly ProxyRead[] = [],
+  onTooSlow?: () => void,
 ): Promise<readonly MissingPermission[]> {
   const limit = pLimit(AT_ONCE);
-  const ask: Ask = (permission) => limit(() => reviewed(permission, world));
+  const ask: Ask = (permission) => limit(() => reviewed(permission, world, onTooSlow));
   const found = await Promise.all(
     groupsOf(phases, kinds, ways).map(async (group): Promise<MissingPermission | undefined> => {
       const finding = await judge(group, ask);
-      return finding && { step: group.step, ...finding };
+      return finding && { step: group.step, ...finding, reason: finding.reason.replace(/\.(?=$|,)/, '') };
     }),
   );
   return found.filter((one) => one !== undefined);
@@ -136,13 +137,13 @@ function findingOf(every: Group['every'], asked: readonly Asked[]): Finding | un
   return { permission: labelOfMany(about), reason: `${first.verdict.reason}${partly}${some}` };
 }
 
-async function reviewed(permission: Permission, world: ReadWorld): Promise<Verdict> {
+async function reviewed(permission: Permission, world: ReadWorld, onTooSlow?: () => void): Promise<Verdict> {
   try {
     return permission.endpoint === 'aws'
       ? await world.cloud.permitted(permission.write)
       : await world.kube(permission.endpoint).access(permission.access);
   } catch (error) {
-    // a slow answer is no refusal: the write itself will show
+    if (isTooSlow(error)) onTooSlow?.();
     return { allowed: isTooSlow(error), reason: `cannot be asked: ${messageOf(error)}` };
   }
 }

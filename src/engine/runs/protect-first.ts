@@ -1,4 +1,4 @@
-import { isTask } from '../../model/change.ts';
+import { isTask, worstRisk } from '../../model/change.ts';
 import { changesOf, stepsOf, type MissingPermission, type Plan, type PlannedStep } from '../../model/plan.ts';
 import type { Phase } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
@@ -7,10 +7,11 @@ import { inHurry } from '../../ports/read-world.ts';
 import { alone } from '../questions/approvals.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { unblock } from '../steps/converge.ts';
-import type { DriveRequest } from './drive.ts';
+import { type DriveRequest, phasesUntil } from './drive.ts';
 import { baseOf, instancesOf, leftOutBecause, type Instance } from '../planning/environment.ts';
 import { actionOf, isProtection } from '../planning/look.ts';
 import { missingPermissions } from '../planning/preflight.ts';
+import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
 import { runStep } from '../steps/step.ts';
 import { startLanes, stopAllOnError, throwWorst } from './lanes.ts';
@@ -34,21 +35,27 @@ export function lackingIn(plan: Plan, phases: readonly Phase[], skip: Readonly<R
 
 /**
  * The steps that keep volumes, take snapshots and stop deployers, as far as the caller may do what they plan. They run first
- * where later steps lack something: data does not wait for a right, a file or a definition. Those that wait for an answer come last.
+ * where later steps lack something: data does not wait for a right, a file or a definition. In the order of the runbook.
  */
 export async function protectionIn(
   plan: Plan,
-  { kinds, world }: Pick<DriveRequest, 'kinds' | 'world'>,
+  { kinds, world, runbook, untilPhase }: Pick<DriveRequest, 'kinds' | 'world' | 'runbook' | 'untilPhase'>,
 ): Promise<readonly PlannedStep[]> {
-  const all = stepsOf(plan).filter(({ protects }) => protects);
-  // one that is unknown, and waits for no other step, was too slow for the plan
-  const slow = all.filter(({ effect, until }) => effect === 'unknown' && until === undefined);
-  const steps = [...all.filter((step) => changesOf(step).length > 0), ...slow, ...all.filter(isWaiting)];
+  const phases = new Set(phasesUntil(runbook, untilPhase).map(({ id }) => id));
+  const steps = stepsOf(plan).filter(
+    (step) =>
+      step.protects && phases.has(step.phase) && (changesOf(step).length > 0 || wasTooSlow(step) || isWaiting(step)),
+  );
   if (plan.missing.length === 0) return steps;
   const missing = await inHurry(world, () =>
     Promise.all(steps.map((step) => missingPermissions(alone(step), kinds, world))),
   );
   return steps.filter((_, index) => missing[index]?.length === 0);
+}
+
+/** It is unknown, and waits for no other step. */
+function wasTooSlow({ effect, until }: PlannedStep): boolean {
+  return effect === 'unknown' && until === undefined;
 }
 
 /** It can protect as soon as somebody has answered: to stop a controller that other clusters use too, for example. */
@@ -71,7 +78,7 @@ export function hasOnlyProtected(
   });
 }
 
-/** Phases go side by side, as they would in the run: a deployer that is busy keeps no backup waiting. False: the run drains. */
+/** Phases go side by side, as they would in the run: a deployer that is busy keeps no backup waiting. Steps that wait for an answer come last. False: the run drains. */
 export async function protect(steps: readonly PlannedStep[], context: RunContext): Promise<boolean> {
   const isOver = context.drain.protecting();
   let isWhole = true;
@@ -122,7 +129,8 @@ export async function protectOnly(
   context: RunContext,
 ): Promise<void> {
   const left = stepsOf(plan).filter((one) => one.protects && one.effect !== 'satisfied' && !steps.includes(one));
-  const ask = protectQuestion(steps, left, missing, context.target);
+  const meant = steps.filter(({ id }) => leftOutBecause(id, context.skip) === undefined);
+  const ask = protectQuestion(meant, left, missing, context.target);
   if (!(await context.asker.agrees(ask, 'nothing was done, and nothing is protected'))) return;
   await context.lease.hold();
   if (await protect(steps, context))
@@ -130,6 +138,18 @@ export async function protectOnly(
       is: 'refused',
       because: `${left.length === 0 ? 'protected, not recovered:' : `${NOT_PROTECTED} ${leftText(left)} And`} ${missingText(missing)}`,
     });
+}
+
+/** The plan did not wait for some reviews. They are asked again once the data is protected. False: the run drains. */
+export async function isPermitted(
+  plan: Plan,
+  context: RunContext,
+  { kinds, world, runbook, untilPhase }: DriveRequest,
+): Promise<boolean> {
+  const asked = { ...plan, missing: await missingPermissions(plan.phases, kinds, world) };
+  const { missing } = lackingIn(asked, phasesUntil(runbook, untilPhase), context.skip);
+  if (missing.length > 0) context.drain.start({ is: 'refused', because: missingText(missing) });
+  return missing.length === 0;
 }
 
 function leftText(left: readonly PlannedStep[]): string {
@@ -152,7 +172,15 @@ function protectQuestion(
     card: {
       title: 'Protect now, recover later',
       where: [{ name: 'target', value: `${target.name} (${target.class})` }],
-      what: steps.map((step) => ({ label: step.title, count: changesOf(step).length, risk: 'safe' as const })),
+      what: steps.map((step) => ({
+        label: step.title,
+        count: changesOf(step).length,
+        risk: worstRisk(changesOf(step).map(({ risk }) => risk)),
+      })),
+      does: [
+        ...doesOf(steps.flatMap((step) => changesOf(step))),
+        ...steps.filter(wasTooSlow).map(({ title }) => `Not planned yet, because a server is slow: ${title}`),
+      ],
       details: missing.map((one) => `missing: ${one.permission} (${one.step}): ${one.reason}`),
       evidence: [],
       reversible: 'in part: `drctl undo`',

@@ -30,6 +30,7 @@ import { assemble, planOf, type PlanRequest } from '../planning/plan.ts';
 import { missingPermissions } from '../planning/preflight.ts';
 import {
   clearBlocked,
+  isPermitted,
   isWaiting,
   lackingIn,
   protect,
@@ -106,8 +107,8 @@ export async function approve(
 }
 
 /**
- * Where later steps are blocked, protects first and asks about these, so that nothing that people use is stopped for a run
- * that cannot finish. Undefined: the lanes may run.
+ * Where later steps are blocked, or their rights are not known yet, protects first and asks about these. So nothing that people use is
+ * stopped for a run that cannot finish. Undefined: the lanes may run.
  */
 export async function protectFirst(
   plan: Plan,
@@ -115,10 +116,13 @@ export async function protectFirst(
   request: DriveRequest,
 ): Promise<Ending | undefined> {
   const { blocked } = lackingOf(plan, context, request);
-  if (blocked.length === 0) return undefined;
+  if (blocked.length === 0 && !plan.hasOpenReviews) return undefined;
   // what can protect once somebody has answered is asked about before anything else is
   const others = blocked.filter((step) => !isWaiting(step));
-  const isClear = (await protect(await protectionIn(plan, request), context)) && (await clearBlocked(others, context));
+  const isClear =
+    (await protect(await protectionIn(plan, request), context)) &&
+    (!plan.hasOpenReviews || (await isPermitted(plan, context, request))) &&
+    (await clearBlocked(others, context));
   return isClear ? undefined : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked));
 }
 
@@ -174,8 +178,9 @@ export async function planFor(
     const out = { ...planContextOf(request), ...(onStep && { onStep }) };
     const { phases, looks } = await assemble(planRequest, out);
     const ways = proxyReadsAhead(phases, looks, environmentOf(request.parameters, request.target, out.impactAt), out);
-    const missing = await missingPermissions(phases, request.kinds, request.world, ways);
-    return planOf(planRequest, phases, missing, request.impactAt);
+    let slow = 0;
+    const missing = await missingPermissions(phases, request.kinds, request.world, ways, () => (slow += 1));
+    return { ...planOf(planRequest, phases, missing, request.impactAt), ...(slow > 0 && { hasOpenReviews: true }) };
   };
   const plan = await (request.isUrgent ? hurried(request.world, look) : look());
   return isEmpty(plan) ? plan : { ...plan, lease: await planLease(request.world, request.store, request.run) };
