@@ -1,6 +1,7 @@
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { OwnVolume, Use } from './candidate.ts';
 import { DISK_MADE_TAG } from './copies.ts';
+import { type DiskLife, mayBeReplaced } from './disk-lives.ts';
 import { laterUses } from './dumped-uses.ts';
 import { isMadeAfter, isReleasedSince } from './lately.ts';
 import type { Match } from './match.ts';
@@ -32,15 +33,9 @@ export interface Origins {
 
 interface Known extends Origins {
   readonly volumes: readonly PvFacts[];
-  /** As `lastDisks` gives them. */
-  readonly last: ReadonlyMap<string, LastDisk>;
+  /** By the name of the claim. */
+  readonly lives: ReadonlyMap<string, readonly DiskLife[]>;
   readonly impactAt: string | undefined;
-}
-
-interface LastDisk {
-  readonly id: string;
-  /** RFC 3339: it was made then, or earlier. */
-  readonly made: string;
 }
 
 type Age = Omit<DataAge, 'claim' | 'volume'>;
@@ -65,29 +60,6 @@ export async function originsOf(
     snapshots: new Map(snapshots.map((one) => [one.id, one])),
     disks: new Map(disks.map((one) => [one.id, one])),
   };
-}
-
-/** By the name of a claim: the last disk before the incident start that its snapshots tell of. One that is gone counts from its first snapshot. */
-export function lastDisks(
-  snapshots: readonly CloudSnapshot[],
-  disks: readonly CloudVolume[],
-  impactAt: string | undefined,
-): Map<string, LastDisk> {
-  const there = new Map(disks.map(({ id, createTime }) => [id, createTime]));
-  const byDisk = Map.groupBy(
-    snapshots.filter(({ isCopied }) => !isCopied),
-    ({ volumeId }) => volumeId,
-  );
-  const all = [...byDisk].flatMap(([id, own]) => {
-    const [made] = own.map((one) => there.get(id) ?? one.tags[DISK_MADE_TAG] ?? one.startTime).toSorted();
-    const [claim] = own.flatMap((one) => claimIn(one)?.name ?? []);
-    return claim && made && !isMadeAfter(made, impactAt) ? [[claim, { id, made }] as const] : [];
-  });
-  return new Map(all.toSorted(([, a], [, b]) => Date.parse(a.made) - Date.parse(b.made)));
-}
-
-function isFollowed(id: string, made: string | undefined, last: LastDisk | undefined): boolean {
-  return last !== undefined && last.id !== id && isMadeAfter(last.made, made);
 }
 
 /** Whether `one` may lack more than `slack` ms of what `other` has. */
@@ -118,7 +90,7 @@ function isDumped(own: OwnVolume, match: Match): boolean {
   return usesOf(own, match).some(({ at }) => Number.isFinite(at));
 }
 
-function ofOldVolume(own: OwnVolume, match: Match, { last, impactAt }: Known): Age {
+function ofOldVolume(own: OwnVolume, match: Match, { lives, impactAt }: Known): Age {
   const { claim, candidates } = match;
   const { pv, cloud } = own;
   const source = pv.handle ?? pv.name;
@@ -126,7 +98,7 @@ function ofOldVolume(own: OwnVolume, match: Match, { last, impactAt }: Known): A
     return { ...UNKNOWN, source, text: `has a disk that lost its claim at ${secondOf(pv.phaseSince)}` };
   const name = `${claim.namespace}/${claim.name}`;
   const isReplaced =
-    isFollowed(source, cloud?.createTime, last.get(claim.name)) ||
+    mayBeReplaced(source, cloud?.createTime, lives.get(claim.name)) ||
     (claim.uses && laterUses(name, own, claim.uses, impactAt).some((one) => one.claim === name)) ||
     candidates.some(
       ({ cloud: { createTime } = {} }) =>
@@ -158,19 +130,15 @@ function ofNewVolume(own: OwnVolume, match: Match, known: Known): Age {
     : { ...UNKNOWN, source, text: 'has a volume of unknown age' };
 }
 
-function ofSnapshot(snapshot: CloudSnapshot, { disks, volumes, last, impactAt }: Known): Age {
+function ofSnapshot(snapshot: CloudSnapshot, { disks, volumes, lives, impactAt }: Known): Age {
   const { id: source, startTime, isCopied, volumeId, tags } = snapshot;
   const latest = Date.parse(startTime);
   const diskMade = disks.get(volumeId)?.createTime ?? tags[DISK_MADE_TAG];
-  const next = last.get(claimIn(snapshot)?.name ?? '');
+  const ofClaim = lives.get(claimIn(snapshot)?.name ?? '') ?? [];
   // a disk that was replaced keeps its old data, however late its snapshot is
-  const isOfIdle =
-    next !== undefined &&
-    next.id !== volumeId &&
-    isMadeAfter(startTime, next.made) &&
-    !isMadeAfter(diskMade, next.made);
+  const isOfIdle = mayBeReplaced(volumeId, diskMade, ofClaim, latest);
   // a late snapshot of a disk of unknown age may be of an empty one
-  const mayBeEmpty = isMadeAfter(diskMade ?? (next?.id === volumeId ? next.made : startTime), impactAt);
+  const mayBeEmpty = isMadeAfter(diskMade ?? startTime, impactAt) && !ofClaim.some(({ id }) => id === volumeId);
   if (isCopied || isOfIdle || mayBeEmpty)
     return {
       earliest: -Infinity,

@@ -162,7 +162,7 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
 function severalText(several: readonly CloudSnapshot[], of: string): string {
   return several.some(({ isCopied }) => isCopied)
     ? `${several.length} snapshots could have the newest data of ${of}. The time of a copy does not tell the age of its data`
-    : `snapshots of ${several.length} volumes could be those of ${of}`;
+    : `snapshots of ${several.length} volumes could be those of ${of}. Their times do not tell which volume was in use`;
 }
 
 function leftText(

@@ -1,4 +1,5 @@
 import { type DataAge, mayBeOlder } from '../../inventory/data-age.ts';
+import { SLACK } from '../../inventory/disk-lives.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { siblingsOf, surplusOf } from '../../inventory/operators/members.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -21,9 +22,6 @@ interface Conflict {
 }
 
 type Pair = readonly [older: DataAge, newer: DataAge];
-
-/** Snapshots of one schedule start a little apart. So many ms between two of them are no reason to stop. */
-export const SLACK = 300_000;
 
 /** The ways in which older data may harm newer data of this database. */
 export function conflictsIn(members: Members): Conflict[] {

@@ -1,4 +1,5 @@
-import { type DataAge, dataAgeOf, lastDisks, type Origins } from '../../inventory/data-age.ts';
+import { type DataAge, dataAgeOf, type Origins } from '../../inventory/data-age.ts';
+import { diskLives, SLACK } from '../../inventory/disk-lives.ts';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -9,7 +10,7 @@ import { type Guard, isOverridden, type Planned, type Situation } from '../../mo
 import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { conflictsIn, factsOf, olderPair, SLACK } from './age-conflicts.ts';
+import { conflictsIn, factsOf, olderPair } from './age-conflicts.ts';
 import type { Adopted } from './primaries.ts';
 import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
@@ -39,8 +40,8 @@ export interface AgeVerdict {
  */
 export function mixedAges(namespace: string, seen: Seen, situation: Situation): AgeVerdict {
   const warnings: string[] = [];
-  const last = lastDisks(seen.copies, seen.survey.cloud?.volumes ?? [], situation.impactAt);
-  const known = seen.origins && { ...seen.origins, last, volumes: seen.survey.volumes, impactAt: situation.impactAt };
+  const lives = diskLives(seen.copies, seen.survey.cloud?.volumes ?? [], situation.impactAt);
+  const known = seen.origins && { ...seen.origins, lives, volumes: seen.survey.volumes, impactAt: situation.impactAt };
   const members = seen.matches.filter(({ live }) => live?.labels[LEFT_OUT] !== 'true');
   const ages = known ? members.flatMap((one) => dataAgeOf(one, known) ?? []) : [];
   if (ages.every(({ earliest, source, volume }) => earliest === Infinity && source === volume)) return { warnings };

@@ -1,10 +1,11 @@
 import { snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
-import type { CloudVolume } from '../../ports/disks.ts';
-import type { ReadWorld } from '../../ports/read-world.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { snapshotsOf } from '../next.ts';
 
 /** Claims that `ebs/restore` can bring back from a snapshot of the target's own. Asked only where another cluster has disks for the namespace. */
@@ -17,6 +18,19 @@ export async function copiedClaims(
   if ((cloud?.elsewhere ?? []).length === 0) return [];
   const found = await snapshotsOfNamespace(namespace, volumes, world, situation);
   return found.flatMap(({ snapshot, owner }) => (owner.is === 'target' ? (claimIn(snapshot)?.name ?? []) : []));
+}
+
+interface Seen {
+  readonly survey: Survey;
+  readonly copies: readonly CloudSnapshot[];
+  readonly databases: readonly KubeObject[];
+}
+
+/** A disk or a snapshot of no other cluster is left of one of the databases. Earlier steps may make a PersistentVolume of it. */
+export function hasOwnData({ survey, copies, databases }: Seen): boolean {
+  return [...(survey.cloud?.volumes ?? []), ...copies].some((one) =>
+    databases.some((database) => operatorOf(database)?.marksOf(database, claimIn(one)?.name ?? '')),
+  );
 }
 
 /** The cluster that they name may be gone, or be well. One that a person has named already is most likely the right one. */

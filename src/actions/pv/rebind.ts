@@ -20,7 +20,7 @@ import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { doubtsAbout } from './doubtful-disks.ts';
-import { blockedBy } from './other-clusters.ts';
+import { blockedBy, hasOwnData } from './other-clusters.ts';
 import {
   newClaimEvidence,
   NO_WORKLOADS,
@@ -329,7 +329,8 @@ function wrongChoice(namespace: string, unheard: readonly string[], { all }: See
 function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned {
   const { survey } = seen;
   const { elsewhere = [] } = survey.cloud ?? {};
-  if (seen.databases.length > 0 && elsewhere.length > 0) return blockedBy(elsewhere, given, situation);
+  if (seen.databases.length > 0 && elsewhere.length > 0 && !hasOwnData(seen))
+    return blockedBy(elsewhere, given, situation);
   const copied = hasDisks(survey)
     ? undefined
     : blockedByCopies(given.namespace, seen.copies, seen.databases, situation);
@@ -344,7 +345,7 @@ function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned 
   return {
     effect: 'blocked',
     because: `no claim of namespace ${given.namespace} is named by ${given.manifests ?? 'the input'}`,
-    mind: `The run may stop: no manifest names a claim of ${given.namespace}`,
+    ...(seen.databases.length === 0 && { mind: `The run may stop: no manifest names a claim of ${given.namespace}` }),
     next: [waitingText(survey, seen.databases), `see what survived: drctl volumes --namespace ${given.namespace}`],
   };
 }

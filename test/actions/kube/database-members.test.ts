@@ -283,3 +283,17 @@ it('each claim template of a nodeSet gives claims', () => {
   expect(claims.map(({ name }) => name)).toEqual([`${ES}-a-0`, 'more-db-es-a-0']);
   expect(operatorOf(database)?.storageOf?.(database, 'more-db-es-a-0', [])?.storageClass).toBe('more');
 });
+
+it.each([
+  [['staging'], true],
+  [['staging', 'prod'], false],
+])('disks of a database in %j block the run before any PersistentVolume is made: %s', async (clusters, isLasting) => {
+  const volumes = clusters.map((name) => {
+    const disk = ec2VolumeFor(`vol-${name}`, 'pgdata-db-0');
+    return { ...disk, tags: { ...disk.tags, [`kubernetes.io/cluster/${name}`]: 'owned' } };
+  });
+  const files = [{ path: '/m/db.yaml', text: JSON.stringify(zalando(1)) }];
+  const cluster = { uid: 'new', servers: [], hasArgocd: true, lost: ['prod'] };
+  const planned = await planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, { volumes, files }, { cluster });
+  expect('lasting' in planned).toBe(isLasting);
+});

@@ -233,3 +233,12 @@ it.each<[string, Way]>([
 ])('a late snapshot of %s does not lead unasked', async (_, way) => {
   expect(stopsOf(await plan(zalando, { 'pgdata-db-0': way, 'pgdata-db-1': WAYS.snapshot }))).toHaveLength(1);
 });
+
+it.each([
+  ['2026-11-20T02:59:58Z', 1],
+  ['2026-11-20T03:00:02Z', 1],
+  ['2026-11-19T03:00:00Z', 0],
+])('beside a snapshot of 03:00, another disk of that claim has one of %s', async (followed, stops) => {
+  const ways = { 'pgdata-db-0': { ...WAYS.snapshot, followed }, 'pgdata-db-1': WAYS.snapshot };
+  expect(stopsOf(await plan(zalando, ways))).toHaveLength(stops);
+});
