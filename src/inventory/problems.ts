@@ -127,7 +127,7 @@ function notFree(chosen: string, { namespace, from }: ExpectedClaim, { volumes, 
     };
   const text = `the chosen ${chosen} is held by claim ${by.namespace}/${by.name}`;
   const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;
-  const free = `delete that claim, and its disk is free: ${commandLine(['kubectl', '-n', by.namespace, 'delete', 'pvc', by.name])}`;
+  const free = `delete that claim${held.policy === 'Retain' ? ', and its disk is free' : ` only once ${held.name} has policy Retain`}: ${commandLine(['kubectl', '-n', by.namespace, 'delete', 'pvc', by.name])}`;
   const isEarlier = from === `${by.namespace}/${by.name}`;
   const next =
     isEarlier || by.namespace === namespace

@@ -106,8 +106,9 @@ function doing(layOut: LayOut): void {
   });
 }
 
-/** velero/schedule looks for a second Velero only to warn of it: the right to that must not hold protection up. */
-const ONLY_WARNS = /^\/apis\/velero\.io\/v1\/backupstoragelocations/;
+/** These reads only add a warning, and must hold no step up: a second Velero, ApplicationSets of other namespaces, a Velero without pods. */
+const ONLY_WARNS =
+  /^\/apis\/velero\.io\/v1\/backupstoragelocations|\/v1alpha1\/applicationsets\?|\/namespaces\/velero\/deployments\?/;
 
 function takingBack(title: string, layOut: LayOut): void {
   it('reversing restores, where there is a way back', async () => {

@@ -8,14 +8,17 @@ const NAMED = 3;
 
 /**
  * Warns of ApplicationSets whose controller the freeze may not have stopped: a provider runs it, or they are in another namespace. One without an
- * Application shows nowhere else. Sentences without a last full stop; undefined where there is none, or they cannot be listed.
+ * Application shows nowhere else. Sentences without a last full stop; undefined where there is none.
  */
 export async function straySetsText(
   kube: KubeReader,
-  { sets }: ArgoSurvey,
+  { sets }: Pick<ArgoSurvey, 'sets'>,
   situation: Situation,
 ): Promise<string | undefined> {
-  const all = (await ifSeen(kube.facts(ARGO_API, 'ApplicationSet', {}, ({ metadata }) => metadata))) ?? [];
+  if ((await kube.resource(ARGO_API, 'ApplicationSet')) === undefined) return undefined;
+  const all = await ifSeen(kube.facts(ARGO_API, 'ApplicationSet', {}, ({ metadata }) => metadata));
+  if (!all)
+    return 'drctl could not list the ApplicationSets of all namespaces. One may still make an Application that deploys here';
   const places = Map.groupBy(
     all.filter(({ namespace }) => namespace !== sets?.namespace),
     ({ namespace = '' }) => namespace,

@@ -182,8 +182,15 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
     ([pool]) => !hasZooKeeper || pool !== 'zookeeper',
   );
   const isInOrder = pools.length <= 1 && pools.every(([, ids]) => ids.every((id, at) => id === at));
-  if (hasZooKeeper && isInOrder) return undefined;
+  // the Topic Operator of older versions remembers its topics, and deletes those whose KafkaTopic is gone (strimzi-kafka-operator#1593)
+  const mayDeleteTopics = hasZooKeeper && fieldOf(kafka, 'spec', 'entityOperator', 'topicOperator') !== undefined;
+  if (hasZooKeeper && isInOrder && !mayDeleteTopics) return undefined;
   const first = [
+    ...(mayDeleteTopics
+      ? [
+          'unless you have the KafkaTopic of each topic, also of __consumer_offsets, take topicOperator out of the manifest: --accept-definition --because "…"',
+        ]
+      : []),
     'create its KafkaTopic, KafkaUser and KafkaNodePool objects',
     ...(isInOrder ? [] : pools).map(
       ([pool, ids]) =>
@@ -192,7 +199,9 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   ];
   if (hasZooKeeper)
     return {
-      because: 'Strimzi may give its nodes other ids than its old volumes have',
+      because: mayDeleteTopics
+        ? 'its Topic Operator may DELETE each topic whose KafkaTopic is missing'
+        : 'Strimzi may give its nodes other ids than its old volumes have',
       next: [...first, 'then create the Kafka, and resume'],
     };
   const id = JSON.stringify({ status: { clusterId: 'OLD_ID' } });

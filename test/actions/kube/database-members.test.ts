@@ -297,3 +297,9 @@ it.each([
   const planned = await planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, { volumes, files }, { cluster });
   expect('lasting' in planned).toBe(isLasting);
 });
+
+it('a Kafka with ZooKeeper and a Topic Operator is not made on its old volumes', async () => {
+  const kafka = resource(KAFKA, { kafka: { replicas: 1 }, zookeeper: {}, entityOperator: { topicOperator: {} } });
+  expect((await unready(kafka, ['data-db-kafka-0', 'data-db-zookeeper-0']))?.because).toContain('DELETE each topic');
+  expect(await unready(kafka, [])).toBeUndefined();
+});
