@@ -26,7 +26,7 @@ interface Seen {
   readonly databases: readonly KubeObject[];
 }
 
-/** A disk or a snapshot of no other cluster is left of one of the databases. Earlier steps may make a PersistentVolume of it. */
+/** One of the databases still has a disk or a snapshot that may be ours. Earlier steps may make a PersistentVolume of it. */
 export function hasOwnData({ survey, copies, databases }: Seen): boolean {
   return [...(survey.cloud?.volumes ?? []), ...copies].some((one) =>
     databases.some((database) => operatorOf(database)?.marksOf(database, claimIn(one)?.name ?? '')),

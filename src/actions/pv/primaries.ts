@@ -137,7 +137,10 @@ function copiedLast(
   { name, operator, adoption, members }: Pick<Adopted, 'name' | 'operator' | 'adoption' | 'members'>,
   { copied = new Map<string, string>() }: Known,
 ): string | undefined {
-  const own = [...copied].filter(([claim]) => isOf(name, claim, operator) && adoption.memberOf(claim) === claim);
+  const own = [...copied]
+    .filter(([claim]) => isOf(name, claim, operator) && adoption.memberOf(claim) === claim)
+    // a snapshot without a time does not show that a member is up to date
+    .filter(([claim, at]) => at !== UNDATED || !members.includes(claim));
   const [newest] = own.toSorted(([, a], [, b]) => b.localeCompare(a));
   const isRecent = ([claim, at]: readonly [string, string]): boolean =>
     members.includes(claim) && Date.parse(newest?.[1] ?? '') - Date.parse(at) < ONE_ROUND;

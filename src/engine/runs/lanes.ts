@@ -32,7 +32,7 @@ export function startLanes(
   return [...lanes.values()];
 }
 
-/** Whoever was fenced off learns that before anything else that went wrong because of it. */
+/** Throws the first error. One that says that another process has the run comes first, because it may have caused the others. */
 export function throwWorst(results: readonly PromiseSettledResult<unknown>[]): void {
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
   if (errors.length > 0) throw errors.find(isFence) ?? errors[0];

@@ -81,8 +81,17 @@ it.each([
       nodeObject(),
       pvObject({ claim: `shop/${left}`, driver: 'rbd.csi.ceph.com', handle: 'a' }),
     ];
+    const undated = dumpOf(`shop/${left}`, 'a').map(({ path, text }) => ({
+      path: `${path}.yaml`,
+      text: text.replaceAll(/nightly|content/g, 'own'),
+    }));
     const planAt = (time: string) =>
-      planIn(pvRebind, GIVEN, { objects, files: [database, ...dumpOf(`shop/${last}`, 'b', time)] }, { impactAt });
+      planIn(
+        pvRebind,
+        GIVEN,
+        { objects, files: [database, ...undated, ...dumpOf(`shop/${last}`, 'b', time)] },
+        { impactAt },
+      );
     expect(await planAt(LATE)).toMatchObject({ effect: 'blocked', because: expect.stringContaining(last) as string });
     expect(await planAt('2026-11-20T10:30:00Z')).toMatchObject({ effect: 'changes' });
   },
