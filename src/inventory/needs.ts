@@ -5,7 +5,7 @@ import { unlessForbidden } from './unless-forbidden.ts';
 
 /** An object of the core API group without which something else does not work. */
 export interface Need {
-  readonly kind: 'Secret' | 'ConfigMap' | 'Service';
+  readonly kind: 'Secret' | 'ConfigMap' | 'Service' | 'ServiceAccount';
   readonly namespace: string;
   readonly name: string;
   /** Who names it: `Deployment web`. */
@@ -39,6 +39,13 @@ export function needsOf(workload: KubeObject, namespace: string): Need[] {
       .filter((name) => name !== ROOT_CA)
       .map((name) => ({ kind, namespace, name, by })),
   );
+}
+
+/** The API server refuses a pod whose ServiceAccount is missing. Kubernetes makes `default` itself. */
+export function accountOf(workload: KubeObject, namespace: string): Need[] {
+  const name = textAt(workload, 'spec', 'template', 'spec', 'serviceAccountName') || 'default';
+  const by = `${workload.kind} ${workload.metadata.name}`;
+  return name === 'default' ? [] : [{ kind: 'ServiceAccount', namespace, name, by }];
 }
 
 /** Those that the cluster does not have, and those that may not be read; each once. */

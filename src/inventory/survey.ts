@@ -68,6 +68,7 @@ export interface NodeFacts {
   readonly instance?: string;
   readonly createdAt?: string;
   readonly labels?: Readonly<Record<string, string>>;
+  readonly taints?: readonly unknown[];
 }
 
 export async function survey(world: ReadWorld, scope: SurveyScope): Promise<Survey> {
@@ -165,6 +166,7 @@ export function nodeFactsOf(node: KubeObject): NodeFacts {
   );
   const cordoned = (node['spec'] as { unschedulable?: boolean } | undefined)?.unschedulable === true;
   const zone = node.metadata.labels?.['topology.kubernetes.io/zone'];
+  const taints = listAt(node, 'spec', 'taints');
   const host = node.metadata.labels?.['kubernetes.io/hostname'];
   const instance = /\/(i-[0-9a-zA-Z]+)$/.exec(textAt(node, 'spec', 'providerID') ?? '')?.[1];
   return {
@@ -176,6 +178,7 @@ export function nodeFactsOf(node: KubeObject): NodeFacts {
     ...(host !== undefined && { host }),
     ...(instance !== undefined && { instance }),
     ...(node.metadata.creationTimestamp !== undefined && { createdAt: node.metadata.creationTimestamp }),
+    ...(taints.length > 0 && { taints }),
     ...(node.metadata.labels && { labels: node.metadata.labels }),
   };
 }

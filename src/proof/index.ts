@@ -310,7 +310,7 @@ async function workloadsIn(
       one.wantsPods ||
       one.keepsData ||
       (one.makesClaims && (areUnused || hasNoOtherPod)) ||
-      known.some((claim) => isNamedAfter(claim, one)),
+      (!/(?:Topic|User)$/.test(one.kind) && known.some((claim) => isNamedAfter(claim, one))),
   );
   const found = isNamedOnly
     ? workloadFindings(

@@ -172,7 +172,12 @@ function notConfigured(target: string, endpoint: Endpoint): never {
   throw new DrctlError('NotConfigured', 'user', `target "${target}" names no endpoint "${endpoint}"`, {
     nextSteps: [
       `add it: drctl target add ${target} … (see \`drctl target add --help\`)`,
-      ...(endpoint === 'aws' ? ['if none of its disks is in AWS, leave the step out: --skip STEP --because "…"'] : []),
+      ...(endpoint === 'aws'
+        ? [
+            'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',
+            'a new run of namespace-deleted or cluster-lost leaves out all such steps with --param ebs=false',
+          ]
+        : []),
     ],
   });
 }

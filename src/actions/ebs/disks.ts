@@ -16,8 +16,9 @@ export function diskReads(namespace: string, moreKinds: readonly string[] = []):
   ];
 }
 
+/** Disks of another cluster do not count. */
 export function hasNoVolume({ disks, gone, drivers }: NamespaceDisks): boolean {
-  return disks.length + gone.length + drivers.length === 0;
+  return disks.every(({ owner }) => owner.is === 'other') && gone.length + drivers.length === 0;
 }
 
 /** Snapshots show that region and account are right. So the run goes on, and protects what else is left. */

@@ -1,6 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { selects } from '../../inventory/label-selector.ts';
+import { claimsNamedIn, mayRunOn, podSpecOf, stemsOf, untolerated } from '../../inventory/future-pods.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { type ClassFacts, classFactsOf, classOf } from '../../inventory/storage-class.ts';
@@ -63,7 +62,9 @@ export function placeFor({ name: claim, storageClass }: ExpectedClaim, placing: 
   const beside = [...zones].find(([name]) => name !== claim && isOwn(name))?.[1];
   if (beside !== undefined) return { zone: beside, isGuess: false };
   const usable = nodes.filter(({ usable, zone }) => usable && zone !== undefined);
-  const allowed = usable.filter(({ labels = {} }) => pods.every(({ spec }) => mayRunOn(spec, labels)));
+  const selected = usable.filter(({ labels = {} }) => pods.every(({ spec }) => mayRunOn(spec, labels)));
+  const tolerated = selected.filter(({ taints }) => pods.every(({ spec }) => untolerated(spec, taints) === undefined));
+  const allowed = tolerated.length > 0 ? tolerated : selected;
   const ofPod = [...new Set((allowed.length > 0 ? allowed : usable).flatMap(({ zone }) => zone ?? []))].toSorted();
   const ofBoth = ofPod.filter((zone) => classOf(storageClass, classes)?.zones?.includes(zone));
   const all = ofBoth.length > 0 ? ofBoth : ofPod;
@@ -109,34 +110,19 @@ export function guessText(claims: readonly string[]): string[] {
 function mountingOf(object: KubeObject, claim: string, objects: readonly KubeObject[]): Mounting | undefined {
   const operator = operatorOf(object);
   if (operator?.marksOf(object, claim)) {
-    const memberOf = operator.adoption?.memberOf ?? ((name: string) => name.replace(/^data-\d+-/, ''));
+    const memberOf = (name: string) => operator.marksOf(object, name) && operator.podOf(object, name);
     const spec = operator.placementOf(object, claim, objects);
-    return { isOwn: (other) => memberOf(other) === memberOf(claim), ordinal: ordinalOf(memberOf(claim)), spec };
+    return { isOwn: (other) => memberOf(other) === memberOf(claim), ordinal: ordinalOf(memberOf(claim) ?? ''), spec };
   }
-  const job = object.kind === 'CronJob' ? ['jobTemplate', 'spec'] : [];
-  const spec = object.kind === 'Pod' ? object['spec'] : fieldOf(object, 'spec', ...job, 'template', 'spec');
-  const named = listAt(spec, 'volumes').flatMap((one) => textAt(one, 'persistentVolumeClaim', 'claimName') ?? []);
+  const spec = podSpecOf(object);
+  const named = claimsNamedIn(spec);
   // a claim that the template names is the first member's, if it is anybody's
   const ordinal = named.includes(claim) ? 0 : ordinalOf(claim);
-  const made = listAt(object, 'spec', 'volumeClaimTemplates').map(
-    (one) => `${textAt(one, 'metadata', 'name') ?? ''}-${object.metadata.name}-${ordinal}`,
-  );
+  const made = stemsOf(object).map((stem) => `${stem}${ordinal}`);
   const own = new Set([...named, ...made]);
   return own.has(claim) ? { isOwn: (other) => own.has(other), ordinal, spec } : undefined;
 }
 
 function ordinalOf(name: string): number {
   return Number(/-(\d+)$/.exec(name)?.[1] ?? 0);
-}
-
-function mayRunOn(spec: unknown, labels: Readonly<Record<string, string>>): boolean {
-  const terms = listAt(
-    spec,
-    'affinity',
-    'nodeAffinity',
-    'requiredDuringSchedulingIgnoredDuringExecution',
-    'nodeSelectorTerms',
-  );
-  const isChosen = selects({ matchLabels: fieldOf(spec, 'nodeSelector') }, labels);
-  return isChosen && (terms.length === 0 || terms.some((term) => selects(term, labels)));
 }

@@ -1,11 +1,11 @@
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { textAt } from '../../inventory/fields.ts';
-import { missingAmong, type Need, needsOf } from '../../inventory/needs.ts';
+import { accountOf, missingAmong, type Need, needsOf } from '../../inventory/needs.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
 const NAMED = 3;
 
-/** A warning about Secrets and ConfigMaps that workloads name, and that neither the manifests nor the cluster have. */
+/** A warning about Secrets, ConfigMaps and ServiceAccounts that workloads name, and that neither the manifests nor the cluster have. */
 export async function unmetNeeds(
   manifests: readonly KubeObject[],
   namespace: string | undefined,
@@ -14,7 +14,7 @@ export async function unmetNeeds(
   const homeOf = ({ metadata }: KubeObject): string => metadata.namespace ?? namespace ?? '';
   const brought = new Set(manifests.map((one) => `${one.kind} ${homeOf(one)}/${one.metadata.name}`));
   const needs = manifests
-    .flatMap((one) => (homeOf(one) === '' ? [] : needsOf(one, homeOf(one))))
+    .flatMap((one) => (homeOf(one) === '' ? [] : [...needsOf(one, homeOf(one)), ...accountOf(one, homeOf(one))]))
     .filter((one) => !brought.has(`${one.kind} ${one.namespace}/${one.name}`));
   const { missing } = await missingAmong(needs, kube);
   if (missing.length === 0) return undefined;

@@ -1,5 +1,6 @@
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
+import { memberEndOf } from '../../inventory/member-names.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
@@ -23,11 +24,18 @@ export function doubtsAbout(
 
 /** A pasted id may be the wrong one, and the tags of its disk tell. */
 function ofOtherClaimText(matches: Matches): string | undefined {
-  const texts = matches.flatMap(({ claim, own }) => {
-    const { id, madeFor } = own?.cloud ?? {};
-    const isOther = claim.chosen !== undefined && madeFor?.name !== undefined && madeFor.name !== claim.name;
-    return isOther ? `--choose gives ${claim.name} the disk ${id ?? ''}, which was made for claim ${madeFor.name}` : [];
-  });
+  const keepsEnd = ({ claim, own }: Matches[number]): number =>
+    Number(memberEndOf(claim.name)?.end === memberEndOf(own?.cloud?.madeFor.name ?? '')?.end);
+  // only the first is shown, and the disk of another member is the likeliest slip
+  const texts = matches
+    .toSorted((a, b) => keepsEnd(a) - keepsEnd(b))
+    .flatMap(({ claim, own }) => {
+      const { id, madeFor } = own?.cloud ?? {};
+      const isOther = claim.chosen !== undefined && madeFor?.name !== undefined && madeFor.name !== claim.name;
+      return isOther
+        ? `--choose gives ${claim.name} the disk ${id ?? ''}, which was made for claim ${madeFor.name}`
+        : [];
+    });
   return firstOf(texts);
 }
 

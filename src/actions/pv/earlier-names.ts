@@ -1,4 +1,5 @@
 import type { Match } from '../../inventory/match.ts';
+import { memberEndOf } from '../../inventory/member-names.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 
 const SHOWN = 2;
@@ -45,8 +46,8 @@ function earlierOf(match: Match): PvFacts[] {
 }
 
 function isSameMember({ claim }: Match, pv: PvFacts): boolean {
-  const ordinal = ORDINAL.exec(claim.name)?.[0];
-  return ordinal !== undefined && pv.claim?.name.endsWith(ordinal) === true;
+  const end = memberEndOf(claim.name)?.end;
+  return end !== undefined && pv.claim?.name.endsWith(end) === true;
 }
 
 function commonStart(one: string, other: string): number {

@@ -1,6 +1,6 @@
 import { type DataAge, dataAgeOf, type Origins } from '../../inventory/data-age.ts';
 import { diskLives, SLACK } from '../../inventory/disk-lives.ts';
-import { listAt, textAt } from '../../inventory/fields.ts';
+import { stemsOf } from '../../inventory/future-pods.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
@@ -97,9 +97,7 @@ function databaseWarning(database: KubeObject, own: readonly DataAge[], manifest
 function setWarnings(manifests: readonly KubeObject[], ages: readonly DataAge[]): string[] {
   const byStem = Map.groupBy(ages, ({ claim }) => claim.replace(/\d+$/, ''));
   const all = manifests.flatMap((set) => {
-    const own = listAt(set, 'spec', 'volumeClaimTemplates').flatMap(
-      (one) => byStem.get(`${textAt(one, 'metadata', 'name') ?? ''}-${set.metadata.name}-`) ?? [],
-    );
+    const own = stemsOf(set).flatMap((stem) => byStem.get(stem) ?? []);
     return warningOf([...Map.groupBy(own, ({ claim }) => claim.split('-').at(-1)).values()], own);
   });
   return all.length > SHOWN ? [...all.slice(0, SHOWN), `More StatefulSets like these: ${all.length - SHOWN}`] : all;

@@ -340,7 +340,7 @@ function questionOf(namespace: string, { name, members, absent, by }: Adopted): 
       ],
     };
   return {
-    because: `${by === BY_SNAPSHOTS ? `${absent} has the newest snapshot` : `${saying(by)} that ${absent} was the primary`} of database ${database}, and drctl has found no volume of that member. The others may lack the newest data`,
+    because: `${by === BY_SNAPSHOTS ? `${absent} may have the newest snapshot` : `${saying(by)} that ${absent} was the primary`} of database ${database}, and drctl has found no volume of that member. The others may lack the newest data`,
     next: [
       by === BY_SNAPSHOTS
         ? snapshotsOf(namespace)

@@ -11,6 +11,7 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Item } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
@@ -19,6 +20,7 @@ import { emptyMembersText, madeEarlyText } from '../../inventory/operators/membe
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { blockedByCrossing } from './crossed-volumes.ts';
 import { doubtsAbout } from './doubtful-disks.ts';
 import { blockedBy, hasOwnData } from './other-clusters.ts';
 import {
@@ -51,10 +53,18 @@ import {
 import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
-import { blockedByCopies, givenUpText, unheardChoices, unnamedText, waitingText } from './unnamed-claims.ts';
+import {
+  blockedByCopies,
+  givenUpText,
+  unheardChoices,
+  unnamedText,
+  waitingText,
+  wrongChoice,
+} from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { whyRebind, youngText } from './rebind-texts.ts';
+import { unplacedText } from './unplaced-pods.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
 
 const input = z
@@ -246,6 +256,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const unclear =
     blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
+    blockedByCrossing(given.namespace, all, seen, situation) ??
     askPrimary(given.namespace, all, adopted, seen.running) ??
     ages.blocked ??
     otherPrimary(given.namespace, all, adopted, seen.running);
@@ -282,15 +293,17 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
         workloads,
         seen.all.map(({ name }) => name),
       )}`,
-      ...(unnamed !== undefined && { mind: unnamed }),
+      ...mindOf(unnamed, untriedText(seen.databases)),
       ...gone,
     };
   const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));
+  const zones = new Map(matches.map(({ claim, own }) => [claim.name, own?.cloud?.zone ?? own?.pv.zone]));
   const minds = [
     ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
     ...seen.databases.flatMap((one) => [emptyMembersText(one, left, seen.manifests), madeEarlyText(one, renewed)]),
+    unplacedText(given.namespace, zones, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),
     unnamed,
   ].filter((one) => one !== undefined);
@@ -308,19 +321,6 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
       ...newClaimEvidence(matches, workloads, seen.snapshots),
       ...primaryEvidence(adopted),
       evidenceOf('Claims and their volumes', matches.flatMap(rowsOf)),
-    ],
-  };
-}
-
-function wrongChoice(namespace: string, unheard: readonly string[], { all }: Seen): Planned {
-  const some = all.slice(0, 5).map(({ name }) => name);
-  return {
-    effect: 'blocked',
-    because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no PersistentVolume is for one`,
-    next: [
-      `take that back: ${unheard.map((claim) => `--choose ${namespace}/${claim}=`).join(' ')}`,
-      `say one of these claims: ${some.join(', ')}${all.length > some.length ? ` and ${all.length - some.length} more` : ''}`,
-      'if the name is right, add a manifest of that claim, and resume with --accept-definition --because "…"',
     ],
   };
 }

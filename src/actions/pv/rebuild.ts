@@ -56,6 +56,7 @@ import {
   wantedInput,
 } from './wanted-claims.ts';
 import { takenTwice, usedAlready } from './shared-disks.ts';
+import { unplacedText } from './unplaced-pods.ts';
 
 interface Seen {
   readonly survey: Survey;
@@ -218,6 +219,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
   if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
+  const zones = new Map(options.map(({ match, only }) => [match.claim.name, (only?.disk ?? match.own?.cloud)?.zone]));
   const items = found.flatMap(({ match, made }) => (typeof made === 'string' ? [] : [itemOf(match, made, situation)]));
   return {
     effect: 'changes',
@@ -236,6 +238,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       unseenText(found),
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
+      unplacedText(given.namespace, zones, seen.manifests, seen.survey.nodes),
       unclearText(found, seen.survey, situation),
     ),
     evidence,

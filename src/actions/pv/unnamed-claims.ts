@@ -44,6 +44,20 @@ export function unheardChoices(namespace: string, { all, databases, survey }: Na
   return Object.keys(choicesIn(namespace, choices)).filter((name) => !known.has(name));
 }
 
+/** The stop for those choices. */
+export function wrongChoice(namespace: string, unheard: readonly string[], { all }: Named): Planned {
+  const some = all.slice(0, 5).map(({ name }) => name);
+  return {
+    effect: 'blocked',
+    because: `--choose names ${unheard.join(', ')}: no step awaits such a claim, and no PersistentVolume is for one`,
+    next: [
+      `take that back: ${unheard.map((claim) => `--choose ${namespace}/${claim}=`).join(' ')}`,
+      `say one of these claims: ${some.join(', ')}${all.length > some.length ? ` and ${all.length - some.length} more` : ''}`,
+      'if the name is right, add a manifest of that claim, and resume with --accept-definition --because "…"',
+    ],
+  };
+}
+
 /** So many still make a command that a person can read. */
 const CHOICES = 12;
 
@@ -73,7 +87,7 @@ export function waitingText(
     return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
   const [database] = databases;
   if (database && !names.some((name) => isOfDatabase(name, databases)))
-    return `volumes wait for ${someOf(names.toSorted())}, and ${database.kind} ${database.metadata.name} uses no claims of such names. If it had another name, give it that name back in the manifests. Or say which of its claims gets which volume: --choose NAMESPACE/CLAIM=VOLUME`;
+    return `volumes wait for ${someOf(names.toSorted())}, and ${database.kind} ${database.metadata.name} uses no claims of such names. If it had another name, give it that name back in the manifests. Or say which of its claims gets which volume, for all members, since one may lack the newest data: --choose NAMESPACE/CLAIM=VOLUME`;
   // of two volumes for one claim, a command that is copied must not choose one
   if (names.length < waiting.length || names.length > CHOICES)
     return `volumes wait for these. Add a manifest of each, or name them in the step: claims: [${names.toSorted().join(', ')}]`;
@@ -119,10 +133,12 @@ export function unnamedText(
 ): string | undefined {
   if (impactAt === undefined) return undefined;
   const known = new Set([...all, ...survey.claims].map(({ name }) => name));
+  const chosen = new Set(all.flatMap((one) => one.chosen ?? []));
   const disks = survey.cloud && new Set(survey.cloud.volumes.map(({ id }) => id));
   const left = survey.volumes.flatMap((pv) => {
     const { name, claim, phase } = pv;
     const id = ec2VolumeIdOf(pv.handle);
+    if (chosen.has(name) || chosen.has(id ?? pv.handle ?? '')) return [];
     const isGone = id !== undefined && disks?.has(id) === false;
     const waits =
       !isGone && phase === 'Released' && isReleasedSince(pv, { since: impactAt, now: Date.parse(impactAt) });

@@ -21,10 +21,12 @@ export const cloudNativePg: Operator = {
     fieldOf(spec, 'backup', 'barmanObjectStore') !== undefined || listAt(spec, 'plugins').length > 0,
   harmOfOlder: (_, [older, newer]) =>
     memberOf(older) === memberOf(newer) ? 'Both are of one member, whose data would not fit together' : undefined,
+  podOf: (_, claim) => memberOf(claim),
   // its `affinity` holds `nodeSelector` beside `nodeAffinity`
   placementOf: (cluster) => ({
     nodeSelector: fieldOf(cluster, 'spec', 'affinity', 'nodeSelector'),
     affinity: fieldOf(cluster, 'spec', 'affinity'),
+    tolerations: fieldOf(cluster, 'spec', 'affinity', 'tolerations'),
   }),
   adoption: {
     database: 'cnpg.io/cluster',

@@ -29,6 +29,7 @@ export const crunchy: Operator = {
     siblingsOf(cluster, newer).includes(older) || siblingsOf(cluster, older).includes(newer)
       ? 'Both are of one member, whose data would not fit together'
       : undefined,
+  podOf,
   placementOf: (cluster, claim) =>
     setOf(cluster, claim) ?? fieldOf(cluster, 'spec', 'backups', 'pgbackrest', 'repoHost'),
 };
@@ -53,6 +54,13 @@ function migratedOf(cluster: KubeObject): Map<string, string> {
 function roleOf(cluster: KubeObject, claim: string): string | undefined {
   const marks = marksOf(cluster, claim);
   return migratedOf(cluster).get(claim) ?? (marks && (marks.labels?.[`${PREFIX}/role`] ?? 'repository'));
+}
+
+/** One pod mounts all repositories. A migrated member has no name before the operator gives it one. */
+function podOf(cluster: KubeObject, claim: string): string {
+  const { name } = cluster.metadata;
+  if (roleOf(cluster, claim) === 'repository') return `${name}-repo-host`;
+  return marksOf(cluster, claim)?.labels?.[`${PREFIX}/instance`] ?? name;
 }
 
 function isData(cluster: KubeObject, claim: string): boolean {

@@ -20,6 +20,7 @@ export const elastic: Operator = {
   // Elasticsearch docs: "Snapshot and restore", other backup methods
   harmOfOlder: () => 'Elasticsearch may lose data silently if its nodes start with data of different moments',
   storageOf,
+  podOf: ({ metadata }, claim) => claim.slice(claim.indexOf(`-${metadata.name}-es-`) + 1),
   placementOf: (database, claim) => fieldOf(nodeSetOf(database, claim), 'podTemplate', 'spec'),
 };
 

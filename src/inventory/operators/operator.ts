@@ -43,7 +43,9 @@ export interface Operator {
   readonly ifMadeEarly?: string;
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */
   readonly storageOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => Storage | undefined;
-  /** Where the pod that mounts this claim may run: `nodeSelector` and `affinity`, as in the spec of a pod. `beside` are the other manifests. */
+  /** The name of the member that mounts this claim of the database. The claims of one member have to be in one zone. */
+  readonly podOf: (database: KubeObject, claim: string) => string;
+  /** Where the pod that mounts this claim may run: `nodeSelector`, `affinity` and `tolerations`, as in the spec of a pod. `beside` are the other manifests. */
   readonly placementOf: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => unknown;
   /** Why only a person can make this database over its old volumes, and how. Absent, or undefined: drctl can. */
   readonly byHand?: (

@@ -18,6 +18,7 @@ export const strimzi: Operator = {
   siblingsOf: (kafka, claim, beside) => [...volumesBeside(kafka, claim, beside).keys(), ...zooKeeperClaims(kafka)],
   groupsOf,
   storageOf,
+  podOf: (_, claim) => claim.replace(/^data-(?:\d+-)?/, ''),
   placementOf,
   harmOfOlder,
   byHand,

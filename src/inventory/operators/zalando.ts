@@ -25,7 +25,11 @@ export const zalando: Operator = {
     numbered(`pgdata-${database.metadata.name}-`, numberAt(database, 'spec', 'numberOfInstances')),
   // its `pod_management_policy` is `ordered_ready` by default
   turnOf: (database, claim) => marksOf(database, claim) && Number(claim.split('-').at(-1)),
-  placementOf: (database) => ({ affinity: { nodeAffinity: fieldOf(database, 'spec', 'nodeAffinity') } }),
+  podOf: (_, claim) => claim.replace('pgdata-', ''),
+  placementOf: (database) => ({
+    affinity: { nodeAffinity: fieldOf(database, 'spec', 'nodeAffinity') },
+    tolerations: fieldOf(database, 'spec', 'tolerations'),
+  }),
   storageOf: (database, claim) =>
     marksOf(database, claim) && storageIn({}, textAt(database, 'spec', 'volume', 'storageClass')),
 };

@@ -149,3 +149,14 @@ it.each([
   for (const [claim, zone] of Object.entries(wanted))
     expect((await planFor(claim, [manifest], { volumes })).zone).toBe(`eu-west-1${zone}`);
 });
+
+it.each([
+  ['db-a-xyzw-pgwal', 'db-a-xyzw-pgdata', 'postgres-operator.crunchydata.com/v1 PostgresCluster'],
+  ['db-repo2', 'db-repo1', 'postgres-operator.crunchydata.com/v1 PostgresCluster'],
+  ['logs-db-es-a-0', 'elasticsearch-data-db-es-a-0', 'elasticsearch.k8s.elastic.co/v1 Elasticsearch'],
+])('the new disk of %s goes beside that of %s', async (claim, other, type) => {
+  const volumeClaimTemplates = ['elasticsearch-data', 'logs'].map((name) => ({ metadata: { name } }));
+  const spec = { instances: [{ name: 'a' }], nodeSets: [{ name: 'a', count: 1, volumeClaimTemplates }] };
+  const volumes = [ec2VolumeFor('vol-1', other, { zone: 'eu-west-1c' })];
+  expect(await planFor(claim, [object(type, spec)], { volumes })).toMatchObject({ zone: 'eu-west-1c' });
+});

@@ -97,7 +97,7 @@ it.each([CNPG, ZALANDO])('a %s without any volume stops the step where nothing e
 });
 
 it.each([
-  [CNPG, 'db-1', 'db-2', pvRebind, 'db-1 has the newest snapshot'],
+  [CNPG, 'db-1', 'db-2', pvRebind, 'db-1 may have the newest snapshot'],
   [CRUNCHY, 'db-a-aaaa-pgdata', 'db-a-bbbb-pgdata', ebsRestore, 'snap-db-a-aaaa-pgdata'],
 ])('only a dumped VolumeSnapshot tells of a member of a %s', async (type, gone, left, step, text) => {
   const CSI = 'snapshot.storage.k8s.io/v1 VolumeSnapshot';

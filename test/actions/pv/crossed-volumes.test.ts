@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
+import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { SINCE } from '../../proof/shop.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const resource = (apiVersion: string, kind: string, spec: JsonObject): JsonObject => ({
+  apiVersion,
+  kind,
+  metadata: { name: 'db', namespace: 'shop' },
+  spec,
+});
+
+function plan(manifest: JsonObject, earlier: Record<string, string>) {
+  const old = Object.values(earlier);
+  const volumes = old.map((name) => pvObject({ name, handle: `vol-${name}`, claim: `shop/${name}` }));
+  const world = {
+    objects: [namespaceObject(), nodeObject(), ...volumes],
+    volumes: old.map((name) => ec2VolumeFor(`vol-${name}`, name)),
+    files: [{ path: '/m/db.json', text: JSON.stringify(manifest) }],
+  };
+  const choices = Object.fromEntries(Object.entries(earlier).map(([claim, was]) => [`shop/${claim}`, was]));
+  return planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, world, { impactAt: SINCE, choices });
+}
+
+const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim' }));
+
+describe.each([
+  ['CloudNativePG', resource('postgresql.cnpg.io/v1', 'Cluster', { storage: {}, walStorage: {} }), 'db-#', 'db-#-wal'],
+  [
+    'Crunchy',
+    resource('postgres-operator.crunchydata.com/v1', 'PostgresCluster', {
+      instances: [{ name: 'a', dataVolumeClaimSpec: {}, walVolumeClaimSpec: {} }],
+    }),
+    'db-a-xyz#-pgdata',
+    'db-a-xyz#-pgwal',
+  ],
+  [
+    'Strimzi',
+    resource('kafka.strimzi.io/v1', 'Kafka', { kafka: { replicas: 1, storage: { type: 'jbod', volumes } } }),
+    'data-0-db-kafka-#',
+    'data-1-db-kafka-#',
+  ],
+  [
+    'a StatefulSet',
+    resource('apps/v1', 'StatefulSet', {
+      replicas: 1,
+      volumeClaimTemplates: ['data', 'log'].map((name) => ({ metadata: { name }, spec: {} })),
+    }),
+    'data-db-#',
+    'log-db-#',
+  ],
+])('a renamed member of %s', (_, manifest, data, log) => {
+  const old = (name: string, member: number): string => name.replace('db', 'old').replace('#', String(member));
+  const given = (first: string, second: string) =>
+    plan(manifest, { [data.replace('#', '0')]: first, [log.replace('#', '0')]: second });
+
+  it.each([0, 1])('gets both volumes of member %i', async (member) => {
+    const planned = await given(old(data, member), old(log, member));
+    expect(planned.effect).toBe('changes');
+    expect(planned.mind).not.toContain('no manifest names');
+  });
+
+  it('does not get the volumes of two members', async () => {
+    expect(blockedBecause(await given(old(data, 0), old(log, 1)))).toContain('were of two members');
+  });
+
+  it('does not get swapped volumes', async () => {
+    expect(blockedBecause(await given(old(log, 0), old(data, 0)))).toContain('are swapped');
+  });
+});
