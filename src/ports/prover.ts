@@ -1,4 +1,5 @@
 import type { Contexts } from '../model/in-context.ts';
+import type { ObjectRef } from '../model/object-ref.ts';
 import type { Finding } from '../model/proof.ts';
 import type { OwnCluster } from '../model/target.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
@@ -36,6 +37,8 @@ export interface Recovered {
   readonly setAside?: readonly string[];
   /** Outside `places`, named by Changes that were sent. */
   readonly endangered?: readonly EndangeredClaim[];
+  /** Objects that the run has created or unpaused, and has not deleted or paused since. */
+  readonly brought?: readonly ObjectRef[];
   /** Those of the target's cluster that held data from before the disaster. Absent: they could not be read then. */
   readonly before?: readonly VolumeBefore[];
   /** By its names, its disks are told from those of other clusters. */

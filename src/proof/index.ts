@@ -18,6 +18,7 @@ import type { Prover, Recovered, RecoveredPlace } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { applicationsOf, applicationsOnHub } from './applications.ts';
+import { broughtFindings } from './brought.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
 import { isOfOnePod } from '../inventory/work-claims.ts';
@@ -68,7 +69,8 @@ export const prove: Prover = async (recovered, world) => {
   const gone = seen(async () => goneFindings(setAside, await disksOf(setAside.filter(isEbsId), world)));
   const own = places.flatMap(({ endpoint, namespace }) => (endpoint === 'cluster' ? namespace : []));
   const deployers = seen(() => deployerFindings(own, world.kube('cluster')));
-  const beside = [gone, deployers, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
+  const brought = seen(() => broughtFindings(recovered.brought ?? [], world.kube('cluster')));
+  const beside = [gone, deployers, brought, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
     async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)),
   );
   const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];

@@ -2,9 +2,10 @@ import { isProven, worstFirst, type Finding } from '../../model/proof.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { EndangeredClaim, Prover, Recovered } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
+import { fieldOf } from '../../inventory/fields.ts';
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { isJsonObject } from '../../model/json.ts';
-import { labelOf } from '../../model/object-ref.ts';
+import { labelOf, type ObjectRef } from '../../model/object-ref.ts';
 import type { VolumeBefore } from '../../model/volume-before.ts';
 import { overridesIn } from '../questions/override.ts';
 import { recoveredBy } from '../planning/recovered.ts';
@@ -64,6 +65,7 @@ export async function recoveredIn(
   const givenUp = overridden(state, 'no-volume');
   const setAside = setAsideIn(state);
   const endangered = endangeredIn(state, recovered?.places ?? []);
+  const brought = broughtIn(state);
   const [began] = Object.values(state.steps)
     .map(({ startedAt }) => startedAt)
     .toSorted();
@@ -76,6 +78,7 @@ export async function recoveredIn(
       ...(givenUp.length > 0 && { givenUp }),
       ...(setAside.length > 0 && { setAside }),
       ...(endangered.length > 0 && { endangered }),
+      ...(brought.length > 0 && { brought }),
       ...(planning.cluster && { cluster: planning.cluster }),
       ...(planning.contexts && { contexts: planning.contexts }),
     }
@@ -94,6 +97,22 @@ function setAsideIn({ steps }: Pick<RunState, 'steps'>): string[] {
     .flatMap(({ body: { proof } }) =>
       isJsonObject(proof) && typeof proof['handle'] === 'string' ? [proof['handle']] : [],
     );
+}
+
+function broughtIn({ steps }: Pick<RunState, 'steps'>): ObjectRef[] {
+  const isOn = (state: unknown): boolean => state !== null && fieldOf(state, 'spec', 'paused') !== true;
+  const brought = new Map<string, ObjectRef>();
+  for (const { object, before, after } of Object.values(steps).flatMap((step) => doneChanges(step))) {
+    const key = `${object.endpoint} ${labelOf(object)}`;
+    if (!isOn(after)) brought.delete(key);
+    else if (!isOn(before) && (object.kind === 'Job' || !isHook(after))) brought.set(key, object);
+  }
+  return [...brought.values()];
+}
+
+/** Helm and Argo CD may delete such an object after their next sync. */
+function isHook(object: unknown): boolean {
+  return ['helm.sh/hook', 'argocd.argoproj.io/hook'].some((key) => fieldOf(object, 'metadata', 'annotations', key));
 }
 
 /** In the recovered namespaces every claim is looked at anyway. */

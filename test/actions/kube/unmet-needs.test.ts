@@ -27,3 +27,16 @@ it.each<[string, KubeObject[], KubeObject[], string | undefined]>([
     expect(planned.effect === 'changes' && planned.mind).toBe(warning);
   },
 );
+
+it('the plan warns of a ServiceAccount that nobody has', async () => {
+  const worker = make('apps/v1 Deployment shop/worker', {
+    spec: { template: { spec: { serviceAccountName: 'jobs' } } },
+  });
+  const files = [{ path: '/m/worker.json', text: JSON.stringify(worker) }];
+  const planned = await planIn(
+    kubeApply,
+    { path: '/m', mode: 'create' },
+    { objects: [make('v1 Namespace shop')], files },
+  );
+  expect(planned.mind).toContain('Deployment worker needs ServiceAccount jobs');
+});

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { make } from '../consequences/objects.ts';
+import { look, WELL, wrongIn } from './shop.ts';
+
+const failed = { status: { conditions: [{ type: 'Failed', status: 'True' }] } };
+
+it.each([
+  ['v1 ConfigMap', {}, []],
+  ['v1 ConfigMap', undefined, ['is gone again']],
+  ['networking.k8s.io/v1 Ingress', undefined, ['is gone again']],
+  ['velero.io/v1 Schedule', { spec: { paused: false } }, []],
+  ['velero.io/v1 Schedule', { spec: { paused: true } }, ['takes no backup']],
+  ['batch/v1 Job', undefined, []],
+  ['batch/v1 Job', failed, ['has failed']],
+])('the last look at a %s that the run has brought, and that is now %j', async (type, now, texts) => {
+  const one = make(`${type} shop/one`);
+  const { apiVersion, kind } = one;
+  const objects = [...(WELL.objects ?? []), ...(now ? [{ ...one, ...now }] : [])];
+  const brought = [{ endpoint: 'cluster' as const, apiVersion, kind, namespace: 'shop', name: 'one' }];
+  expect(wrongIn(await look({ ...WELL, objects }, [], { brought }))).toEqual(
+    texts.map((text): unknown => expect.stringContaining(text)),
+  );
+});
