@@ -6,7 +6,7 @@ import { afterEarlierRun } from './second-run.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { driveRequestOf, openSession, type Overrides, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
-import { withWayToProtect } from './way-to-protect.ts';
+import { warnOfSlowStart, withWayToProtect } from './way-to-protect.ts';
 
 export interface RunCommand extends SessionRequest {
   readonly text: string;
@@ -21,13 +21,26 @@ export interface RunCommand extends SessionRequest {
 }
 
 /** Plans, asks, performs, checks. Resolves however the run ends; throws only when no run was opened. */
-export function run(command: RunCommand, tools: Toolbox): Promise<RunResult> {
-  return runInSession(command, tools).catch((error: unknown) => {
-    throw withWayToProtect(error, command.target, command.parameters['namespace']);
-  });
+export async function run(command: RunCommand, tools: Toolbox): Promise<RunResult> {
+  const { namespace } = command.parameters;
+  const endWarning =
+    keepsVolumes(command, tools) && typeof namespace === 'string'
+      ? warnOfSlowStart(command.target, namespace, tools.host)
+      : () => undefined;
+  try {
+    return await runInSession(command, tools, endWarning);
+  } catch (error) {
+    throw withWayToProtect(error, command.target, namespace);
+  } finally {
+    endWarning();
+  }
 }
 
-async function runInSession(command: RunCommand, tools: Toolbox): Promise<RunResult> {
+function keepsVolumes({ runbook }: RunCommand, { actions }: Toolbox): boolean {
+  return runbook.phases.some(({ steps }) => steps.some(({ uses }) => actions.get(uses)?.establishes === 'retain'));
+}
+
+async function runInSession(command: RunCommand, tools: Toolbox, onOpened: () => void): Promise<RunResult> {
   const id = tools.newRunId(command.runbook.name);
   const session = await openSession({ ...command, userAgent: id }, tools);
   try {
@@ -44,13 +57,14 @@ async function runInSession(command: RunCommand, tools: Toolbox): Promise<RunRes
     );
     const steps = command.runbook.phases.flatMap((phase) => phase.steps);
     const recovers = steps.some(({ uses }) => tools.actions.get(uses)?.recovers !== undefined);
-    const keeps = steps.some(({ uses }) => tools.actions.get(uses)?.establishes === 'retain');
+    const keeps = keepsVolumes(command, tools);
     const after = recovers ? await afterEarlierRun(session, tools) : undefined;
     return await openRun({
       ...drive,
       ...(after && { after }),
       ...((recovers || keeps) && { volumesBefore: () => tools.volumesBefore(drive.world, drive.impactAt) }),
       run: id,
+      onOpened,
       runbookText: command.text,
       manifests: session.manifests,
       ...(command.reviewed && { reviewed: command.reviewed }),

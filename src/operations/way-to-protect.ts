@@ -1,6 +1,9 @@
 import { DrctlError, isDrctlError } from '../model/errors.ts';
+import { contextsOf, inPlace } from '../model/in-context.ts';
 import { commandLine } from '../model/quote.ts';
+import { retainAllLine } from '../model/retain-line.ts';
 import type { Target } from '../model/target.ts';
+import type { Host } from '../ports/host.ts';
 import { CANNOT_SEE } from '../ports/read-world.ts';
 
 /** What a target may have beside its cluster, and what `protect-data` still does without it. */
@@ -31,6 +34,20 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
     `if it prints the same cluster, ${target.pinned?.cluster.kubeSystemUid ?? 'the one that you mean'}: ${commandLine(run)}`,
   ];
   return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
+}
+
+/** In ms. */
+const SLOW_START = 20_000;
+
+/**
+ * A hub, an account or the Lease may hang for minutes before that error comes. So a start that is slow for any reason prints the command that keeps
+ * the volumes. Call the result once the run is opened, or cannot be.
+ */
+export function warnOfSlowStart(target: Target, namespace: string, host: Pick<Host, 'tell'>): () => void {
+  const keep = inPlace(retainAllLine(namespace), 'cluster', contextsOf(target));
+  const because = `The start is slow, and this run has protected nothing yet. If a deletion is under way, keep the volumes from another terminal: ${keep}`;
+  const timer = setTimeout(() => host.tell({ code: 'warning', level: 'warning', data: { because } }), SLOW_START);
+  return () => clearTimeout(timer);
 }
 
 function addLine({ name, class: kind, cluster, argocd, aws, namespaces = [] }: Target): string {

@@ -52,6 +52,8 @@ export interface OpenRequest extends RunRequest {
   /** `--alongside RUN --because`. */
   readonly alongside?: { readonly run: string; readonly because: string };
   readonly drill?: string;
+  /** Called before the first question. */
+  readonly onOpened?: () => void;
   readonly after?: NonNullable<RunOpened['after']>;
   /** Reads what later looks will compare with. Absent: the runbook neither recovers nor keeps volumes. */
   readonly volumesBefore?: () => Promise<Recovered['before']>;
@@ -83,6 +85,7 @@ export async function openRun(request: OpenRequest): Promise<RunResult> {
     await request.store.releaseCluster(identity.cluster.kubeSystemUid, request.run);
     throw error;
   }
+  request.onOpened?.();
   return conduct(context, request, async () => {
     if (!(await knownServers(identity, context))) return endingUnapproved(context);
     return (await approve(plan, context, request)) ?? protectFirst(plan, context, request);
