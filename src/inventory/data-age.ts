@@ -46,13 +46,11 @@ const EMPTY = { earliest: -Infinity, latest: -Infinity };
 
 /** Makes no call where no disk was restored. */
 export async function originsOf(
-  matches: readonly Match[],
+  used: readonly (CloudVolume | undefined)[],
   cloud: Pick<CloudReader, 'snapshots' | 'volumes'>,
   impactAt: string | undefined,
 ): Promise<Origins> {
-  const ids = matches.flatMap(
-    ({ own }) => (isMadeAfter(own?.cloud?.createTime, impactAt) && own?.cloud?.snapshotId) || [],
-  );
+  const ids = used.flatMap((disk) => (isMadeAfter(disk?.createTime, impactAt) && disk?.snapshotId) || []);
   const snapshots = ids.length === 0 ? [] : await cloud.snapshots({ ids: [...new Set(ids)] });
   const late = snapshots.flatMap((one) => (!one.isCopied && isMadeAfter(one.startTime, impactAt) ? one.volumeId : []));
   const disks = late.length === 0 ? [] : await cloud.volumes({ ids: [...new Set(late)] });

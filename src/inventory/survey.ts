@@ -166,7 +166,8 @@ export function nodeFactsOf(node: KubeObject): NodeFacts {
   );
   const cordoned = (node['spec'] as { unschedulable?: boolean } | undefined)?.unschedulable === true;
   const zone = node.metadata.labels?.['topology.kubernetes.io/zone'];
-  const taints = listAt(node, 'spec', 'taints');
+  // those of Kubernetes itself come and go with the state of the node
+  const taints = listAt(node, 'spec', 'taints').filter((one) => !textAt(one, 'key')?.startsWith('node.kubernetes.io/'));
   const host = node.metadata.labels?.['kubernetes.io/hostname'];
   const instance = /\/(i-[0-9a-zA-Z]+)$/.exec(textAt(node, 'spec', 'providerID') ?? '')?.[1];
   return {

@@ -94,7 +94,11 @@ export function blocked(
   );
   const first = problems[0]?.[2] ?? '';
   const more = new Set(problems.map(([, , text]) => text)).size - 1;
-  const stubborn = contested.flatMap((match) => match.problems).find(({ code }) => STUBBORN.has(code));
+  // an earlier step may still make the PersistentVolume of what was chosen
+  const stubborn = contested
+    .filter(({ claim, candidates }) => claim.chosen === undefined || candidates.length > 0)
+    .flatMap((match) => match.problems)
+    .find(({ code }) => STUBBORN.has(code));
   // which volume is new, that time tells for all claims at once
   const isTimeless =
     situation.impactAt === undefined && contested.some(({ problems: [one] }) => one && TIMED.has(one.code));

@@ -1,48 +1,66 @@
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import type { Origins } from '../../inventory/data-age.ts';
 import { futurePods } from '../../inventory/future-pods.ts';
-import type { Match } from '../../inventory/match.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { memberEndOf } from '../../inventory/member-names.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
+import { snapshotSourcesIn } from '../../inventory/volume-snapshots.ts';
+import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
+import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { isOnOwnVolume } from './rebind-item.ts';
 
-/** A claim of a member, and the volume that it is to get. */
+/** A claim, and the volume that it is to get. */
+interface Pairing {
+  readonly claim: ExpectedClaim;
+  readonly own?: { readonly pv?: PvFacts | undefined; readonly cloud?: CloudVolume | undefined };
+}
+
+interface Name {
+  readonly namespace: string;
+  readonly name: string;
+}
+
 interface Part {
   readonly name: string;
   /** The claim that had this volume before. */
-  readonly was: string;
+  readonly was: Name;
   readonly volume: string;
-  readonly isBound: boolean;
+}
+
+interface Seen {
+  readonly manifests: readonly KubeObject[];
+  /** Absent where only some claims were looked at: nothing is compared then. */
+  readonly origins?: Origins;
 }
 
 /**
- * The data and the log of one member only fit each other. Blocked where choices give a member the volumes of two members, or give two of its claims
+ * The data and the log of one member only fit each other. Blocked where choices give a pod the volumes of two members, or give two of its claims
  * each other's volume. The names of the earlier claims tell that.
  */
 export function blockedByCrossing(
   namespace: string,
-  matches: readonly Match[],
-  { manifests, origins }: { readonly manifests: readonly KubeObject[]; readonly origins?: Origins },
+  pairings: readonly Pairing[],
+  { manifests, origins }: Seen,
   situation: Situation,
 ): Planned | undefined {
-  // only some claims were looked at
-  if (!origins) return undefined;
-  const parts = new Map(matches.flatMap((one) => partOf(one, origins)).map((one) => [one.name, one]));
-  if ([...parts.values()].every(({ name, was }) => name === was)) return undefined;
+  if (!origins || pairings.every(({ claim }) => claim.chosen === undefined)) return undefined;
+  const dumped = dumpedNames(namespace, manifests, situation);
+  const parts = new Map(pairings.flatMap((one) => partOf(one, origins, dumped)).map((one) => [one.name, one]));
   for (const { claims } of futurePods(namespace, manifests, [...parts.keys()])) {
     for (const [one, other] of pairsOf(claims.flatMap((name) => parts.get(name) ?? []))) {
-      const wrong = one.isBound && other.isBound ? undefined : crossingOf(one, other);
+      const wrong = crossingOf(one, other);
       if (wrong === undefined) continue;
       const guard = guardOf(namespace, [one, other]);
       if (isOverridden(guard, situation)) continue;
+      const given = [one, other].map(({ name, was }) => `${name} is given the data of ${was.namespace}/${was.name}`);
       return {
         effect: 'blocked',
-        because: `${one.name} would get the volume of ${one.was}, and ${other.name} that of ${other.was}. One pod uses both claims. ${wrong}`,
+        because: `${given.join(', and ')}. One pod uses both claims. ${wrong}`,
         next: [
-          `see which volumes belong together: drctl volumes --namespace ${namespace}`,
-          `then choose again: --choose ${namespace}/${one.name}=VOLUME --choose ${namespace}/${other.name}=VOLUME`,
+          `choose volumes that belong together: --choose ${namespace}/${one.name}=VOLUME --choose ${namespace}/${other.name}=VOLUME`,
         ],
         guards: [guard],
         lasting: true,
@@ -52,15 +70,31 @@ export function blockedByCrossing(
   return undefined;
 }
 
-/** Once a chosen volume names its new claim, only the tags of its disk, or of the snapshot that this is from, tell the earlier one. */
-function partOf(match: Match, { snapshots }: Origins): Part[] {
-  const { claim, own } = match;
-  if (!own) return [];
-  const named = own.pv.claim?.name === claim.name ? undefined : own.pv.claim?.name;
-  const snapshot = snapshots.get(own.cloud?.snapshotId ?? '');
-  const tagged = snapshot ? claimIn(snapshot)?.name : own.cloud?.madeFor.name;
-  const was = claim.chosen === undefined ? claim.name : (named ?? tagged);
-  return was === undefined ? [] : [{ name: claim.name, was, volume: own.pv.name, isBound: isOnOwnVolume(match) }];
+/** By the handle of a volume, or by its name where it has none: the claim that a dump from before the incident start gives it. */
+function dumpedNames(namespace: string, manifests: readonly KubeObject[], { impactAt }: Situation): Map<string, Name> {
+  const old = manifests.filter(({ metadata }) => !isMadeAfter(metadata.creationTimestamp, impactAt));
+  const volumes = old.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
+  // a later entry wins
+  return new Map<string, Name>([
+    ...snapshotSourcesIn(old, namespace).map((one) => [one.handle, { ...one, name: one.claim }] as const),
+    ...volumes.flatMap(({ name, handle = name, claim }) => (claim ? [[handle, claim] as const] : [])),
+    ...dumpedClaimsIn(old, namespace).map((one) => [one.handle ?? one.volume, one] as const),
+  ]);
+}
+
+/** The claimRef counts last, and only of a volume that has lost its claim: drctl and people rewrite it during a recovery. */
+function partOf({ claim, own }: Pairing, { snapshots }: Origins, dumped: ReadonlyMap<string, Name>): Part[] {
+  const { pv, cloud } = own ?? {};
+  const volume = cloud?.id ?? pv?.handle ?? pv?.name;
+  if (volume === undefined) return [];
+  const snapshot = snapshots.get(cloud?.snapshotId ?? '');
+  const tagged = snapshot ?? cloud;
+  const left = pv?.phase === 'Released' || pv?.phase === 'Failed' ? pv.claim : undefined;
+  const was =
+    claim.chosen === undefined
+      ? claim
+      : (dumped.get(snapshot?.volumeId ?? volume) ?? (tagged && claimIn(tagged)) ?? left);
+  return was ? [{ name: claim.name, was, volume }] : [];
 }
 
 function pairsOf(parts: readonly Part[]): (readonly [Part, Part])[] {
@@ -68,13 +102,16 @@ function pairsOf(parts: readonly Part[]): (readonly [Part, Part])[] {
 }
 
 function crossingOf(one: Part, other: Part): string | undefined {
-  const [now, before] = (['name', 'was'] as const).map(
-    (key) => new Set([one, other].flatMap((part) => memberEndOf(part[key])?.member ?? [])).size,
-  );
-  if (now === 1 && before === 2) return 'These volumes were of two members, and their data may not fit together';
+  const countMembers = (...claims: readonly Pick<Name, 'name'>[]): number =>
+    new Set(claims.flatMap(({ name }) => memberEndOf(name)?.member ?? [])).size;
+  if (
+    countMembers(one, other) === 1 &&
+    (countMembers(one.was, other.was) > 1 || one.was.namespace !== other.was.namespace)
+  )
+    return 'By their names, these were of two members, and may not fit together';
   const isSwapped = (a: Part, b: Part): boolean =>
-    ownWords(a.name, b.name).some((word) => ownWords(b.was, a.was).includes(word));
-  return isSwapped(one, other) || isSwapped(other, one) ? 'By their names, these volumes are swapped' : undefined;
+    ownWords(a.name, b.name).some((word) => ownWords(b.was.name, a.was.name).includes(word));
+  return isSwapped(one, other) || isSwapped(other, one) ? 'By their names, these are swapped' : undefined;
 }
 
 /** The words that a name has more often than another: `wal`, for `db-1-wal` and `db-1`. */

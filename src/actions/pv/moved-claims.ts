@@ -137,7 +137,15 @@ function askWhich(claim: ExpectedClaim, because: string, all: readonly PvFacts[]
   const choices = all.map(
     (pv) => `if ${pv.name} (made ${pv.createdAt ?? '?'}) is right: --choose ${labelOf(claim)}=${pv.name}`,
   );
-  return { effect: 'blocked', because, next: ['see all that survived: drctl volumes', ...choices] };
+  return {
+    effect: 'blocked',
+    because,
+    next: [
+      'see all that survived: drctl volumes',
+      ...choices,
+      ...(all.length === 0 ? [`if you find its disk: --choose ${labelOf(claim)}=VOLUME`] : []),
+    ],
+  };
 }
 
 /** Once its claimRef names the new claim, only this note tells a later look that the volume is the one of the earlier name. */

@@ -190,6 +190,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const matches = matchVolumes(seen, expected, whenOf(given, situation));
   const swapped = matches.filter(({ newer }) => newer);
   const isAdopted = adoptedOf({ all, matches, databases, chosen: {} }).length > 0;
+  const used = matches.map(({ own }) => own?.cloud);
   const leaving = only ? [] : swapped.flatMap(({ live }) => live ?? []);
   const refused = await refusedDeletions(leaving, world.kube(endpoint));
   const ids = swapped.flatMap(({ own, newer }) => [own, newer].flatMap((one) => one?.cloud?.id ?? []));
@@ -213,7 +214,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
             ({ snapshot }) => snapshot,
           )
         : [],
-    ...(!only && { origins: await originsOf(matches, world.cloud, situation.impactAt) }),
+    ...(!only && { origins: await originsOf(used, world.cloud, situation.impactAt) }),
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),
   };
 }

@@ -1,5 +1,6 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
@@ -36,6 +37,7 @@ import {
   volumeIn,
   staleDump,
 } from './bare-disks.ts';
+import { blockedByCrossing } from './crossed-volumes.ts';
 import {
   blockedByLife,
   blockedByMachine,
@@ -87,6 +89,8 @@ interface Seen {
   readonly earlier: ReadonlyMap<string, KubeObject>;
   /** By the id of a copy: the PersistentVolume of its original. */
   readonly originals: ReadonlyMap<string, KubeObject>;
+  /** Only where all claims were looked at, and a person has chosen for one. */
+  readonly origins?: Origins;
 }
 
 /**
@@ -141,7 +145,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const old = objects.filter(
     ({ kind, metadata }) => kind === 'PersistentVolume' && !isMadeAfter(metadata.creationTimestamp, situation.impactAt),
   );
+  const isChosen = !only && claims.some(({ chosen }) => chosen !== undefined);
   return {
+    ...(isChosen && { origins: await originsOf(seen.cloud?.volumes ?? [], world.cloud, situation.impactAt) }),
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
     dumped,
@@ -214,8 +220,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       because: `no disk of ${given.namespace} waits for a PersistentVolume`,
       ...mindOf(moved, unclaimed),
     };
-  const lives = blockedByLife(seen.used, situation);
-  if (lives) return lives;
+  // a claim that is Pending takes its volume at once, before pv/rebind has looked
+  const stop =
+    blockedByLife(seen.used, situation) ?? blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation);
+  if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
   if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
@@ -243,6 +251,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     ),
     evidence,
   };
+}
+
+function pairingOf({ match, only }: { readonly match: Match; readonly only?: Bare }) {
+  return only ? { claim: match.claim, own: { cloud: only.disk, pv: only.dump && pvFactsOf(only.dump) } } : match;
 }
 
 function askForManifests(unsaid: readonly string[], given: Wanted, evidence: Evidence[]): Planned {
@@ -285,6 +297,7 @@ function lostText(found: readonly Found[], { cloud }: Survey): string {
   if (found.some(({ bare: { disk } }) => !disk))
     return `${lost}. The manifests say on which ${isOne ? 'volume it was' : 'volumes they were'}`;
   if (
+    found.every(({ match }) => match.claim.chosen === undefined) &&
     found.some(({ bare: { disk, dump } }) => !dump && disk?.clusters.length === 0 && cloud?.unclear?.includes(disk.id))
   )
     return `${lost}. ${isOne ? 'A tag of a disk names this claim' : 'Tags of disks name these claims'}, but not the cluster`;

@@ -285,7 +285,7 @@ export function unblockLines(
       `see whether ${claim.chosen} is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
       `if its tags name an earlier name of this claim, make a disk of it: ${commandLine(['aws', 'ec2', 'create-volume', '--snapshot-id', claim.chosen, '--availability-zone', 'ZONE'])}`,
       `then name that disk: --choose ${claim.namespace}/${claim.name}=VOLUME`,
-      'only a step with ebs/restore makes a disk by itself: namespace-deleted and cluster-lost have one',
+      'in a runbook of your own, only a step with ebs/restore makes a disk by itself',
     ];
   const lines = first.next ?? (leaving.includes(match) ? terminatingLines(leaving) : NEXT[first.code](match, first));
   const deletes = lines.some((line) => MAY_DELETE.test(line));

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
-import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { ec2Volume, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { SINCE } from '../../proof/shop.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
@@ -68,5 +69,37 @@ describe.each([
 
   it('does not get swapped volumes', async () => {
     expect(blockedBecause(await given(old(log, 0), old(data, 0)))).toContain('are swapped');
+  });
+});
+
+describe.each(['tags', 'a dump'])('where only %s can tell the earlier claims', (witness) => {
+  const manifest = resource('postgresql.cnpg.io/v1', 'Cluster', { storage: {}, walStorage: {} });
+
+  it.each([
+    ['shop/old-1-wal', 'shop/old-1', true],
+    ['shop/old-1', 'shop/old-2-wal', true],
+    ['prod/db-1', 'staging/db-1-wal', true],
+    ['shop/old-2', 'shop/old-2-wal', false],
+  ])('pv/rebuild judges %s and %s before a Pending claim can take them', async (data, log, isCrossed) => {
+    const dumps = [data, log].map((claim, at) =>
+      pvObject({ name: `pv-${at}`, handle: `vol-${at}`, claim, phase: 'Bound' }),
+    );
+    const disks = [data, log].map((claim, at) => {
+      const [namespace = '', name = ''] = claim.split('/');
+      const tags = { 'kubernetes.io/created-for/pvc/namespace': namespace, 'kubernetes.io/created-for/pvc/name': name };
+      return ec2Volume(`vol-${at}`, witness === 'tags' ? { tags } : {});
+    });
+    const items = [manifest, ...(witness === 'tags' ? [] : dumps)];
+    const world = {
+      objects: [nodeObject()],
+      volumes: disks,
+      files: [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items }) }],
+    };
+    const choices = { 'shop/db-1': 'vol-0', 'shop/db-1-wal': 'vol-1' };
+    const planned = await planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, world, {
+      impactAt: SINCE,
+      choices,
+    });
+    expect(JSON.stringify(planned).includes('One pod uses both')).toBe(isCrossed);
   });
 });

@@ -63,7 +63,7 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
       ...(isBound ? [claimObject({ name, volumeName: name, uid: `uid-${name}`, createdAt: AFTER })] : []),
     ],
     volumes: [
-      ...(driver ? [] : [ec2Volume(id, { createTime, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
+      ...(driver ? [] : [ec2Volume(id, { createTime, tags: {}, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
       ...(diskMade ? [ec2Volume(`vol-${name}`, { createTime: diskMade })] : []),
     ],
     snapshots: [

@@ -39,6 +39,7 @@ it.each([
 
 it.each([
   {},
+  { taints: [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }] },
   { taints: [{ ...taint, effect: 'PreferNoSchedule' }] },
   { taints: [taint], pod: { tolerations: [{ key: 'pool', value: 'gpu' }] } },
   { taints: [taint], pod: { tolerations: [{ operator: 'Exists' }] } },
