@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { fluxReconciliation } from '../../src/actions/flux/reconciliation.ts';
 import { onlyStops } from '../../src/consequences/only-stops.ts';
+import { placesOfClaims } from '../../src/consequences/rules/claim-makers.ts';
 import type { JsonObject } from '../../src/model/json.ts';
 import { app, Hub, of } from '../actions/argocd/hub.ts';
 import { changesIn, planIn } from '../actions/planning.ts';
@@ -29,4 +30,16 @@ test('the patches of the actions that stop are such ones, with their marks', asy
     await planIn(fluxReconciliation, { state: 'suspended' }, { objects: [release] }, situation),
   ];
   expect(planned.flatMap(changesIn).map(onlyStops)).toEqual([true, true]);
+});
+
+test.each<[string, JsonObject, boolean]>([
+  ['argoproj.io/v1alpha1 Application', { spec: { syncPolicy: { automated: null } } }, false],
+  ['argoproj.io/v1alpha1 Application', { status: { operationState: { phase: 'Terminating' } } }, false],
+  ['argoproj.io/v1alpha1 Application', { spec: { syncPolicy: { automated: {} } } }, true],
+  ['argoproj.io/v1alpha1 Application', { operation: { sync: {} } }, true],
+  ['apps/v1 StatefulSet', { spec: { replicas: 0 } }, false],
+  ['apps/v1 StatefulSet', { spec: { replicas: 2 } }, true],
+])('the cloud is asked for a patch of %s with %j: %s', (type, patch, isAsked) => {
+  const one = make(`${type} argocd/one`);
+  expect(placesOfClaims([patching(one, patch)], [one]).length > 0).toBe(isAsked);
 });

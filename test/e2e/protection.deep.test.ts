@@ -130,3 +130,25 @@ test.each([
   child.kill('SIGKILL');
   await child;
 });
+
+test('a slow review does not let a protecting step overtake a task', async () => {
+  const steps = [
+    { id: 'retain', uses: 'pv/retain', with: { namespace: 'shop' } },
+    { id: 'flush', uses: 'human/task', with: { instruction: 'Flush the database' } },
+    { id: 'snapshot', uses: 'ebs/snapshot', with: { namespace: 'shop' } },
+  ];
+  const file = join(place.program.home, 'flush.yaml');
+  writeFileSync(
+    file,
+    JSON.stringify({
+      apiVersion: 'drctl/v1',
+      kind: 'Runbook',
+      metadata: { name: 'flush', title: 'Flush' },
+      phases: [{ id: 'all', title: 'All', steps }],
+    }),
+  );
+  await place.fault({ resource: 'selfsubjectaccessreviews', times: 1 }, { delayMs: 20_000 });
+  const ended = await place.run(['run', file, '--target', 'sandbox', '--yes']);
+  assertCode(ended, 0);
+  expect([...new Set(ended.stdout.match(/(?<=Z )\w+(?=: done)/g))]).toEqual(['retain', 'flush', 'snapshot']);
+});

@@ -11,6 +11,7 @@ import { isInSource, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
+import { onlyStops } from '../only-stops.ts';
 import { mayStart, startedBy } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
@@ -48,16 +49,25 @@ export function placesOfClaims(changes: readonly Change[], objects: readonly Kub
   const keyOf = (kind: string, { namespace = '', name }: { namespace?: string; name: string }): string =>
     `${kind} ${namespace}/${name}`;
   const byName = new Map(objects.map((one) => [keyOf(one.kind, one.metadata), one]));
-  const places = changes.filter(mayMakeClaims).flatMap((change) => {
-    const { object, after } = change;
-    const { kind, name, namespace } = object;
-    if (mayStart(change)) return objects.flatMap((one) => deployedTo(one.kind, one));
-    if (kind === 'Namespace') return [name];
-    const live = byName.get(keyOf(kind, object));
-    const told = [live, after as unknown as KubeObject | null].flatMap((one) => (one ? deployedTo(kind, one) : []));
-    return told.length > 0 || namespace === undefined ? told : [namespace];
-  });
+  const places = changes
+    .filter((one) => mayMakeClaims(one) && !startsNothing(one))
+    .flatMap((change) => {
+      const { object, after } = change;
+      const { kind, name, namespace } = object;
+      if (mayStart(change)) return objects.flatMap((one) => deployedTo(one.kind, one));
+      if (kind === 'Namespace') return [name];
+      const live = byName.get(keyOf(kind, object));
+      const told = [live, after as unknown as KubeObject | null].flatMap((one) => (one ? deployedTo(kind, one) : []));
+      return told.length > 0 || namespace === undefined ? told : [namespace];
+    });
   return [...new Set(places)].toSorted();
+}
+
+/** A freeze is made of such Changes. It must not wait for the cloud, which is asked about those namespaces. */
+function startsNothing(change: Change): boolean {
+  const { before, after } = change;
+  if (before === null || after === null || fieldOf(after, 'operation')) return false;
+  return onlyStops(change) || fieldOf(after, 'spec') === undefined || fieldOf(after, 'spec', 'replicas') === 0;
 }
 
 function deployedTo(kind: string, object: KubeObject): readonly string[] {

@@ -2,7 +2,7 @@ import { isTask, worstRisk } from '../../model/change.ts';
 import { changesOf, stepsOf, type MissingPermission, type Plan, type PlannedStep } from '../../model/plan.ts';
 import type { Phase } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
-import type { RunState } from '../../journal/fold.ts';
+import { hasEnded, type RunState } from '../../journal/fold.ts';
 import { inHurry } from '../../ports/read-world.ts';
 import { alone } from '../questions/approvals.ts';
 import type { RunContext } from '../steps/run-context.ts';
@@ -15,6 +15,7 @@ import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
 import { runStep } from '../steps/step.ts';
 import { startLanes, stopAllOnError, throwWorst } from './lanes.ts';
+import { outOfTurnText } from './out-of-turn.ts';
 import { NOT_PROTECTED } from './unprotected.ts';
 
 /** What a run would meet later, and can be known now. */
@@ -79,7 +80,12 @@ export function hasOnlyProtected(
 }
 
 /** Phases go side by side, as they would in the run: a deployer that is busy keeps no backup waiting. Steps that wait for an answer come last. False: the run drains. */
-export async function protect(steps: readonly PlannedStep[], context: RunContext): Promise<boolean> {
+export async function protect(steps: readonly PlannedStep[], plan: Plan, context: RunContext): Promise<boolean> {
+  const due = steps.filter(
+    ({ id }) => leftOutBecause(id, context.skip) === undefined && !hasEnded(context.recorder.state.steps[id]),
+  );
+  const because = outOfTurnText(due, plan, context.runbook);
+  if (because !== undefined) context.host.tell({ code: 'warning', level: 'warning', data: { because } });
   const isOver = context.drain.protecting();
   let isWhole = true;
   const run = async (some: readonly PlannedStep[]): Promise<boolean> => {
@@ -128,12 +134,12 @@ export async function protectOnly(
   missing: readonly MissingPermission[],
   context: RunContext,
 ): Promise<void> {
-  const left = stepsOf(plan).filter((one) => one.protects && one.effect !== 'satisfied' && !steps.includes(one));
   const meant = steps.filter(({ id }) => leftOutBecause(id, context.skip) === undefined);
+  const left = stepsOf(plan).filter((one) => one.protects && one.effect !== 'satisfied' && !meant.includes(one));
   const ask = protectQuestion(meant, left, missing, context.target);
   if (!(await context.asker.agrees(ask, 'nothing was done, and nothing is protected'))) return;
   await context.lease.hold();
-  if (await protect(steps, context))
+  if (await protect(steps, plan, context))
     context.drain.start({
       is: 'refused',
       because: `${left.length === 0 ? 'protected, not recovered:' : `${NOT_PROTECTED} ${leftText(left)} And`} ${missingText(missing)}`,
@@ -141,15 +147,14 @@ export async function protectOnly(
 }
 
 /** The plan did not wait for some reviews. They are asked again once the data is protected. False: the run drains. */
-export async function isPermitted(
-  plan: Plan,
-  context: RunContext,
-  { kinds, world, runbook, untilPhase }: DriveRequest,
-): Promise<boolean> {
+export async function isPermitted(plan: Plan, context: RunContext, request: DriveRequest): Promise<boolean> {
+  const { kinds, world, runbook, untilPhase } = request;
   const asked = { ...plan, missing: await missingPermissions(plan.phases, kinds, world) };
   const { missing } = lackingIn(asked, phasesUntil(runbook, untilPhase), context.skip);
-  if (missing.length > 0) context.drain.start({ is: 'refused', because: missingText(missing) });
-  return missing.length === 0;
+  if (missing.length === 0) return true;
+  await protect(await protectionIn(asked, request), plan, context);
+  context.drain.start({ is: 'refused', because: missingText(missing) });
+  return false;
 }
 
 function leftText(left: readonly PlannedStep[]): string {

@@ -81,7 +81,7 @@ export function isOutdated(
 }
 
 /** Of its own phase, and of all phases that this one needs. */
-function stepsBefore(step: Step, phases: readonly Phase[]): ReadonlySet<string> {
+export function stepsBefore(step: Step, phases: readonly Phase[]): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (phase: Phase | undefined): void => {
     for (const need of phase?.needs ?? []) {

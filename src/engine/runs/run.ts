@@ -24,6 +24,7 @@ import { environmentOf } from '../planning/environment.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { planLease } from '../cluster/lease.ts';
 import type { Ending, RunResult } from './outcome.ts';
+import { overtakenBy } from './out-of-turn.ts';
 import { hurried } from './hurry.ts';
 import type { PlanContext } from '../planning/look.ts';
 import { assemble, planOf, type PlanRequest } from '../planning/plan.ts';
@@ -122,8 +123,11 @@ export async function protectFirst(
   if (blocked.length === 0 && !plan.hasOpenReviews) return undefined;
   // what can protect once somebody has answered is asked about before anything else is
   const others = blocked.filter((step) => !isWaiting(step));
+  const steps = await protectionIn(plan, request);
+  // a slow review is no reason to change the order of the runbook
+  const first = blocked.length > 0 ? steps : steps.filter((step) => !overtakenBy(step, plan, request.runbook));
   const isClear =
-    (await protect(await protectionIn(plan, request), context)) &&
+    (await protect(first, plan, context)) &&
     (!plan.hasOpenReviews || (await isPermitted(plan, context, request))) &&
     (await clearBlocked(others, context));
   return isClear ? undefined : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked));
