@@ -144,6 +144,8 @@ export async function protectOnly(
       is: 'refused',
       because: `${left.length === 0 ? 'protected, not recovered:' : `${NOT_PROTECTED} ${leftText(left)} And`} ${missingText(missing)}`,
     });
+  // the end names only the step that has stopped
+  else context.host.tell({ code: 'warning', level: 'warning', data: { because: missingText(missing) } });
 }
 
 /** The plan did not wait for some reviews. They are asked again once the data is protected. False: the run drains. */
