@@ -86,11 +86,16 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   }
   const picked = pickedProblem(own, live, question) ?? unseen;
   if (picked) return [picked];
+  const restore = live?.volumeName === pv.name ? live.restoredBy : undefined;
+  const verdict =
+    restore === undefined
+      ? 'not the volume with the data; if it is right after all'
+      : `it has old data only if restore ${restore} of Velero has filled it. If that is so`;
   if (isNew)
     return [
       {
         code: 'new-claim',
-        text: `${pv.name} (${cloud?.id ?? '?'}) was made at ${cloud?.createTime ?? '?'}, after the incident start at ${impactAt ?? '?'}: not the volume with the data; if it is right after all, say so in "choose"`,
+        text: `${pv.name} (${cloud?.id ?? '?'}) was made at ${cloud?.createTime ?? '?'}, after the incident start at ${impactAt ?? '?'}: ${verdict}, say so in "choose"`,
       },
     ];
   return [];

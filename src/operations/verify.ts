@@ -66,9 +66,14 @@ export async function verify(name: string | undefined, target: string | undefine
       store.blobs,
     );
     if (!recovered)
-      throw new DrctlError('NothingRecovered', 'user', `run ${run} has brought nothing back yet, or was not to`, {
-        nextSteps: [`drctl status ${run}`],
-      });
+      throw new DrctlError(
+        'NothingRecovered',
+        'user',
+        `run ${run} has brought nothing back, so there is nothing to verify`,
+        {
+          nextSteps: [`drctl status ${run}`],
+        },
+      );
     const isUnfinished = !isOver(state) && state.proof === undefined;
     return { run, isUnfinished, findings: worstFirst(await tools.prover(recovered, world)) };
   } finally {

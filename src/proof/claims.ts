@@ -203,11 +203,13 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   const instead = own
     ? `, and its own ${own.name} waits for it. To take that one: --choose ${name}=${own.name}`
     : unusedText(claim, at);
+  const unfilled =
+    claim.restoredBy === undefined ? '' : ` (nothing shows that restore ${claim.restoredBy} has filled it)`;
   const from =
     disk.snapshotId === undefined
       ? 'as a new, empty disk'
       : `from ${disk.snapshotId} (taken since, of no older volume that is there)`;
-  const text = `Claim ${name} is on volume ${id}, which was made ${from} at ${disk.createTime}, after the disaster began${instead}`;
+  const text = `Claim ${name} is on volume ${id}, which was made ${from} at ${disk.createTime}, after the disaster began${unfilled}${instead}`;
   return { state: 'bad', text, look };
 }
 
@@ -268,7 +270,8 @@ function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
   const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {
     const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
-    return { state: 'unseen', text: unknown };
+    const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
+    return { state: 'unseen', text: `${unknown}${told}` };
   }
   if (!isSince(ended, at)) return { state: 'ok', text: RESTORED };
   const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;

@@ -46,7 +46,10 @@ function unreadNeed({ kind, namespace, name, by }: Need): Finding {
     : { state: 'ok', text: `${by} has started with ${kind} ${name}, which you may not read` };
 }
 
-/** One label in common is enough: a Service for the leader, or for a preview, may select no pod for a while. */
+/**
+ * One label in common is enough: a Service for the leader, or for a preview, may select no pod for a while. That does not hold where each Service
+ * asks for a label of which each pod and workload has another value.
+ */
 async function servicesWithoutPods(
   names: readonly string[],
   { namespace, workloads, pods }: Running,
@@ -54,12 +57,17 @@ async function servicesWithoutPods(
 ): Promise<Finding[]> {
   const live = await unlessForbidden(kube.list('v1', 'Service', { namespace }), []);
   const labelled = [...workloads, ...pods];
-  return live.flatMap((service): Finding[] => {
-    const { name } = service.metadata;
-    const selector = fieldOf(service, 'spec', 'selector');
+  const services = live.flatMap(({ metadata: { name }, spec }) => {
+    const selector = fieldOf(spec, 'selector');
     const wanted = isJsonObject(selector) && names.includes(name) ? Object.entries(selector) : [];
+    return wanted.length === 0 ? [] : { name, wanted };
+  });
+  const isCutOff = services.every(({ wanted }) =>
+    labelled.every(({ labels }) => wanted.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value)),
+  );
+  return services.flatMap(({ name, wanted }): Finding[] => {
     const isMet = wanted.some(([key, value]) => labelled.some(({ labels }) => fieldOf(labels, key) === value));
-    if (wanted.length === 0 || isMet) return [];
+    if (isMet && !isCutOff) return [];
     const text = `Service ${namespace}/${name} selects no pod, and no workload would make one. Is that right?`;
     return [{ state: 'unseen', text, look: `kubectl describe service -n ${namespace} ${name}` }];
   });

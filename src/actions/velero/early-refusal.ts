@@ -7,13 +7,18 @@ import type { BackupFacts } from './survey.ts';
 import { labelsOf } from './told-otherwise.ts';
 
 /**
- * The plan says before workloads are stopped that no backup will do, or that the chosen one is in doubt. If one `isUsed` for certain, and only another Schedule has one, a person
- * must choose. What is only missing, an earlier step may still bring.
+ * The plan says before workloads are stopped that no backup will do, or that the chosen one is in doubt. If one `isUsed` for certain, and there is none to take, a person
+ * must act. Where Velero has no storage location yet, an earlier step may still bring one with its backups.
  */
-export function withoutBackup(found: Planned, chosen: Chosen, isUsed: boolean, situation: Situation): Planned {
+export function withoutBackup(
+  found: Planned,
+  chosen: Chosen,
+  { isUsed, hasLocation }: Readonly<Record<'isUsed' | 'hasLocation', boolean>>,
+  situation: Situation,
+): Planned {
   // an earlier step may keep a backup from running out
   const first = chosen.guards.find(({ guard }) => guard.name !== 'expires' && !isOverridden(guard, situation));
-  if (chosen.other && isUsed) return forGood(chosen) ?? found;
+  if (isUsed && (chosen.other ?? (hasLocation && !chosen.backup))) return forGood(chosen) ?? found;
   // no step brings a snapshot back
   if (first?.guard.name === 'snapshots-gone' && isUsed) return forGood({ ...chosen, guards: [first] }) ?? found;
   return first && found.effect === 'blocked'

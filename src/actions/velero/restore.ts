@@ -42,7 +42,7 @@ import {
   VELERO_API,
 } from './survey.ts';
 import { SAY_IMPACT, showLine } from '../next.ts';
-import { serverDown } from './server-down.ts';
+import { busyText, serverDown, withCause } from './server-down.ts';
 import { advisedIn } from './commands.ts';
 
 const LOOKED_AT = [
@@ -82,6 +82,7 @@ interface Seen {
   readonly now: number;
   /** The warning that Velero does not run. */
   readonly down: string | undefined;
+  readonly busy: string | undefined;
   /** The namespace to restore. */
   readonly place: KubeObject | undefined;
 }
@@ -196,6 +197,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
       : [],
     exposed: await exposedBy(given, volumes, world, situation),
     now: targetTime(world),
+    busy: busyText(restores),
     down: restore ? undefined : await serverDown(kube, namespace),
   };
 }
@@ -228,9 +230,12 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const chosen = chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now);
   if (!isUsed && seen.missing.length === 0) return passedOver(chosen, seen) ?? found;
   const away = withoutLocation(chosen, seen.locations, given.veleroNamespace);
-  const told = away?.lasting && isUsed ? away : withoutBackup(found, chosen, isUsed, situation);
+  const told =
+    away?.lasting && isUsed
+      ? away
+      : withoutBackup(found, chosen, { isUsed, hasLocation: seen.locations.length > 0 }, situation);
   const doubt = away && told !== away ? `The run may stop at the restore: ${away.because}` : undefined;
-  return { ...told, ...mindOf(told.mind, seen.down, doubt), ...losing };
+  return { ...withCause(told, seen.down), ...mindOf(told.mind, seen.down, seen.busy, doubt), ...losing };
 }
 
 /** No step before this one makes a named backup any better, so the plan says it before claims are deleted for it. */

@@ -81,7 +81,7 @@ async function otherHomes(kube: KubeReader, own: string): Promise<string[]> {
 
 function withOthers(planned: Planned, { state }: Input, { others }: Seen): Planned {
   if (planned.effect === 'blocked' || state !== 'paused' || others.length === 0) return planned;
-  const text = `Another Velero is in namespace ${others.join(', ')}. This step does not keep its backups: run protect-data with --param veleroNamespace=${others[0] ?? ''} too`;
+  const text = `Another Velero is in namespace ${others.join(', ')}. This step does not keep its backups. Unless that is done, run protect-data with --param veleroNamespace=${others[0] ?? ''} too`;
   return { ...planned, ...mindOf(text, planned.mind) };
 }
 
@@ -98,7 +98,7 @@ function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): 
       next: [showLine('schedules.velero.io', undefined, given.veleroNamespace), ...(isThere ? [] : [WHERE_VELERO])],
       ...(isThere &&
         given.state === 'as-before' && {
-          mind: `no Schedule of Velero makes backups${given.namespace === '' ? '' : ` of ${given.namespace}`}`,
+          mind: `no Schedule of the Velero in namespace ${given.veleroNamespace} makes backups${given.namespace === '' ? '' : ` of ${given.namespace}`}`,
         }),
     };
   const items =

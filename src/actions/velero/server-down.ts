@@ -1,5 +1,6 @@
 import { listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
+import type { Planned } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
 /**
@@ -16,4 +17,18 @@ export async function serverDown(kube: KubeReader, namespace: string): Promise<s
 /** `velero install`, the Helm chart and OADP all give the container this name. */
 function isServer(deployment: KubeObject): boolean {
   return listAt(deployment, 'spec', 'template', 'spec', 'containers').some((one) => textAt(one, 'name') === 'velero');
+}
+
+/** A stop does not show the warnings of its plan. A Velero that does not run reads no backups from its storage. */
+export function withCause(planned: Planned, down: string | undefined): Planned {
+  return planned.effect === 'blocked' && down !== undefined ? { ...planned, next: [...planned.next, down] } : planned;
+}
+
+/** A warning about a Restore that is under way. Velero works on one at a time (vmware-tanzu/velero#2983). */
+export function busyText(restores: readonly KubeObject[]): string | undefined {
+  const busy = restores.find((one) => textAt(one, 'status', 'phase') === 'InProgress');
+  return (
+    busy &&
+    `Restore ${busy.metadata.name} of backup ${textAt(busy, 'spec', 'backupName') ?? '?'} is in progress. The restore of this run may wait for it, and skips the objects that it creates`
+  );
 }

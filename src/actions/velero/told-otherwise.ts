@@ -107,13 +107,16 @@ export function againstChoice(
   const has = claims.find(isOther);
   const name = has?.name ?? missing.find((one) => choices[one] !== undefined);
   if (name === undefined) return undefined;
+  const first = choices[name]?.startsWith('snap-')
+    ? '. A snapshot needs steps with ebs/restore and pv/rebuild before that'
+    : '';
   const data = has ? `has the data of backup ${has.backup ?? ''}` : 'would get the data of a backup';
   return {
     effect: 'blocked',
     because: `--choose names ${choices[name] ?? ''} for claim ${name}, but that claim ${data}. This step cannot put it on a chosen volume`,
     next: [
       `to go on with the backup, take the choice back: --choose ${namespace}/${name}=`,
-      `to take the chosen volume, add {id: chosen, uses: pv/rebind, gate: {confirm: true}, with: {namespace: ${namespace}, claims: [${name}]}} before this step, in the runbook's file`,
+      `to take the chosen volume, add {id: chosen, uses: pv/rebind, gate: {confirm: true}, with: {namespace: ${namespace}, claims: [${name}]}} before this step, in the runbook's file${first}`,
     ],
   };
 }

@@ -12,7 +12,7 @@ const SHOWN = 6;
 /** Commands that let go, each for something else. */
 const COMMANDS = 12;
 const SETS_ACT =
-  'That controller may have switched Applications on again, and taken their marks off. Those are not listed here.';
+  'That controller may have switched Applications on again, and taken their marks off. Those are not listed here. To stop them, run protect-data again.';
 
 /**
  * What drctl holds on a target by the marks on its objects: since when, by which step and run, and what lets it go.
@@ -43,7 +43,7 @@ export function markLostText(
   const stopped = leftoversOf(state).filter(({ off, isUnmarked }) => off !== undefined && !isUnmarked);
   const objects = [...new Set(stopped.flatMap(({ object }) => (marked.has(object) ? [] : object)))];
   if (objects.length === 0 || unseen.length > 0) return '';
-  const text = `NO MARK  ${who} stopped ${namesOf(objects, 'the report has')}. drctl does not see its mark there now. A later run or somebody else may have started, replaced or deleted that.`;
+  const text = `NO MARK  ${who} stopped ${namesOf(objects, 'the report has')}. drctl does not see its mark there now. A later run or somebody else may have started, replaced or deleted that. If a deployer or Velero must stay stopped, run protect-data again.`;
   return `${wrapped(text, width).join('\n')}\n`;
 }
 

@@ -18,3 +18,13 @@ it.each([
   const ended = await planIn(veleroLocation, { state: 'as-before' }, { objects: [...objects, storage] });
   expect((ended.mind ?? '').includes('Velero has no ready pod')).toBe(warns);
 });
+
+it.each([
+  ['InProgress', true],
+  ['Completed', false],
+])('the plan names another Restore that is %s: %s', async (phase, warns) => {
+  const objects = [make('velero.io/v1 Restore velero/by-hand', { status: { phase } })];
+  const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
+  const { mind = '' } = await planIn(veleroRestore, input, { objects }, { impactAt: '2026-11-20T10:00:00Z' });
+  expect(mind.includes('by-hand')).toBe(warns);
+});
