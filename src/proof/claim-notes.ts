@@ -23,6 +23,16 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
     .join('');
 }
 
+/** Claims on chosen volumes of which no cloud, no dump and no older PersistentVolume shows that they were there before the disaster. */
+export function ofUnknownAge(claims: readonly ClaimFacts[], at: Indexed): ClaimFacts[] {
+  const dumps = [...at.dumps.values()].filter(({ createdAt }) => createdAt !== undefined && !isYoung(createdAt, at));
+  const old = new Set([...dumps, ...[...at.before.values()].flat()].map(diskOf));
+  return claims.filter(({ namespace, name, volumeName = '' }) => {
+    const pv = at.chosen.has(`${namespace}/${name}`) ? at.pvs.get(volumeName) : undefined;
+    return pv && isYoung(pv.createdAt ?? '', at) && !at.disks?.has(diskOf(pv)) && !old.has(diskOf(pv));
+  });
+}
+
 /** A person may have chosen such a volume for another reason, and was then not asked about its node. */
 function onSomeNode(claims: readonly ClaimFacts[], { chosen, pvs, nodes, since }: Indexed): string {
   const [first, ...more] = claims.filter(({ namespace, name, volumeName = '' }) => {
@@ -72,7 +82,7 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       if ((isBack && !at.foreign.has(disk.id)) || earlier.includes(diskOf(pv)))
         return had.filter((one) => diskOf(one) !== diskOf(pv)).map(leftNote);
       if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
-      if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return [];
+      if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, diskOf(pv), at);
       const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
       const own =
         earlier.length === 0 ? 'its own data' : `the data of ${earlier.join(' or ')}, its volume ${untilText(had)}`;
@@ -80,6 +90,14 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       return `; claim ${name} ${disk ? 'does' : 'may'} not have ${own}: a person has chosen ${diskOf(pv)}${tagged}`;
     });
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
+}
+
+/** Without a cloud, nothing tells whether the chosen volume is a copy of the dumped one, or of what time. */
+function dumpedNote(claim: string, chosen: string, { dumped }: Indexed): string[] {
+  const was = dumped.get(claim) ?? chosen;
+  return was === chosen
+    ? []
+    : [`; claim ${claim} may not have the data of ${was}, its volume in the manifests: a person has chosen ${chosen}`];
 }
 
 /** The claim was on another disk for a while, and its pod may have written there. */

@@ -7,7 +7,7 @@ import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
-import { lossIn, notesOn } from './claim-notes.ts';
+import { lossIn, notesOn, ofUnknownAge } from './claim-notes.ts';
 import { retainLine } from '../model/retain-line.ts';
 import {
   backupEndOf,
@@ -35,11 +35,16 @@ export function claimFindings(ground: Ground): Finding[] {
   const good = found.filter(({ state }) => state === 'ok');
   const restored = good.filter(({ text }) => text === RESTORED).length;
   const empty = good.filter(({ text }) => text === EMPTY).length;
+  const unknown = ofUnknownAge(
+    used.filter((_, at) => found[at]?.text === OLD),
+    indexed,
+  ).length;
   const others = [
+    ...(unknown > 0 ? [`${unknown} on volumes of unknown age, which a person has chosen`] : []),
     ...(restored > 0 ? [`${restored} restored from a backup`] : []),
     ...(empty > 0 ? [`${empty} on new, empty volumes, because a person gave up what was on the old ones`] : []),
   ];
-  const old = good.length - restored - empty;
+  const old = good.length - restored - empty - unknown;
   const how = others.length === 0 ? ' on their old volumes' : `: ${[`${old} on old volumes`, ...others].join(', ')}`;
   const text = `${good.length} of ${used.length} claims of ${namespace} are Bound${how}${notesOn(used, indexed)}`;
   return [

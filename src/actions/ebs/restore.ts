@@ -1,5 +1,5 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
-import { type Candidate, type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { emptyCopies } from '../../inventory/copies.ts';
 import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
@@ -7,7 +7,6 @@ import type { ClassFacts } from '../../inventory/storage-class.ts';
 import { isRestoredByStep } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
-import { laterCopies } from '../../inventory/later-life.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
 import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -21,7 +20,7 @@ import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
-import type { CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { isBoundByHand } from '../pv/rebind-changes.ts';
@@ -55,6 +54,7 @@ import {
   passedOverTexts,
   restoredByOther,
 } from './restored-by-others.ts';
+import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { archiveText, expiryText, lateText, membersText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
@@ -315,7 +315,7 @@ function lookThrough(seen: Seen, situation: Situation) {
     ...archiveText(restored, seen.objects),
     ...passedOverTexts(others, situation),
     ...unsaidText(used),
-    ...matches.flatMap((match) => newerText(match, about(match), situation)),
+    ...matches.flatMap((match) => newerText(match, about(match).snapshots, situation)),
   ];
   return { found, unclear, choices, ofOthers, lost: texts.length === 0 ? {} : { lost: texts.join('. ') } };
 }
@@ -346,38 +346,6 @@ function doubtOf(
     ...newestOfEach(strangers),
   ];
   return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
-}
-
-/** The newest snapshot of each other volume that may have later data than this one. */
-function rivalsOf(
-  one: Candidate,
-  claim: ExpectedClaim,
-  snapshots: Seen['snapshots'],
-  { impactAt, cluster }: Situation,
-  doubts: { readonly isUnclear?: boolean; readonly isByHand?: boolean; readonly mayBeEmpty?: boolean } = {},
-): CloudSnapshot[] {
-  const all = snapshots.map(({ snapshot }) => snapshot);
-  const isOfLost = ({ clusters }: Noted): boolean => clusters.some((name) => cluster?.lost?.includes(name));
-  // a standby has used its own disk until now, and that never had the data of the lost cluster
-  const theirs = one.cloud && isOfLost(one.cloud) ? [] : all.filter(isOfLost);
-  return newestOfEach([
-    ...laterCopies(one, claim, { snapshots: all, impactAt, ...doubts }),
-    ...laterCopies(one, claim, { snapshots: theirs, impactAt, isUnclear: true }),
-  ]);
-}
-
-/** A person has chosen a volume, and a snapshot of another one is newer. */
-function newerText({ claim, candidates }: Match, { snapshots }: Seen, situation: Situation): string[] {
-  const chosen =
-    claim.chosen === undefined ? undefined : candidates.find((one) => isNamed(one, claim.chosen, situation.impactAt));
-  // without the incident start, a snapshot of a new and empty volume would count
-  if (!chosen?.cloud || situation.impactAt === undefined) return [];
-  const [later] = rivalsOf(chosen, claim, snapshots, situation);
-  return later
-    ? [
-        `${later.id} may have newer data of ${claim.namespace}/${claim.name} than the volume that was chosen. It was taken of ${later.volumeId}`,
-      ]
-    : [];
 }
 
 function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation): Item {

@@ -116,6 +116,7 @@ function olderPart(members: Members): Conflict | undefined {
       if (harm === undefined) continue;
       const next = [
         `look for other data of ${older.claim}: drctl volumes --namespace ${namespace}`,
+        `if you find a later volume of it: --choose ${namespace}/${older.claim}=VOLUME`,
         ...otherMemberLines(older, members),
         `to go back in time, and give up the newer data, name snapshots of one time: --choose ${namespace}/CLAIM=SNAPSHOT`,
       ];

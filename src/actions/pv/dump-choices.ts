@@ -22,7 +22,13 @@ export function askWhich(
     const dump = dumps.find((pv) => pv.name === name || pv.handle === name);
     const { pv, cloud } = candidates.find((one) => one.pv?.name === name || one.cloud?.id === name) ?? {};
     const madeAt = cloud?.createTime ?? (pv ?? dump)?.createdAt ?? '';
-    const made = madeAt === '' ? '' : ` (made ${madeAt.slice(0, 16)}Z)`;
+    const facts = [
+      madeAt === '' ? [] : `made ${madeAt.slice(0, 16)}Z`,
+      isMadeAfter(madeAt, situation.impactAt) ? 'NEW, it may lack the data' : [],
+      cloud?.attachments.flatMap(({ state, instance }) => (state === 'attached' ? `attached to ${instance}` : [])) ??
+        [],
+    ].flat();
+    const made = facts.length === 0 ? '' : ` (${facts.join('; ')})`;
     const state = dump && isSaved(dump) ? ', which somebody deleted and drctl saved,' : stateOf(pv, dump);
     return {
       madeAt,

@@ -106,7 +106,7 @@ describe('PersistentVolumes in the manifests, without a cloud', () => {
     const volumes = [volume('old', 'a', 'Released'), volume('new', 'a', 'Bound', '2026-11-20T10:10:00Z')];
     expect(await madeOf(volumes)).toEqual([
       expect.stringContaining('old (made 2026-01-01T00:00Z), which was Released'),
-      expect.stringContaining('new (made 2026-11-20T10:10Z), which was Bound'),
+      expect.stringContaining('new (made 2026-11-20T10:10Z; NEW, it may lack the data), which was Bound'),
     ]);
   });
 

@@ -93,6 +93,9 @@ describe('a step that names a Schedule without backups', () => {
     const planned = await planIn(veleroRestore, given, { objects: [namespaceObject(), empty, copied] }, IMPACT);
     expect(planned).toMatchObject({ effect: 'blocked', lasting: true });
     expect(blockedBecause(planned)).toContain('--backup hourly-1');
+    const storage = { ...hourly, kind: 'BackupStorageLocation', status: { phase: 'Available' } };
+    const withNone = await planIn(veleroRestore, given, { objects: [namespaceObject(), empty, storage] }, IMPACT);
+    expect(withNone).toMatchObject({ effect: 'blocked', lasting: true });
   });
 
   it('offers the backup of another one', async () => {
