@@ -186,6 +186,19 @@ test('so does whatever deploys by itself from now on: it was let go, taken back 
   const APP = ['Application argocd/shop: empties'];
   const shop = [make('v1 Namespace shop'), released('data-db-0')];
   expect(after([...shop, app(null)], patching(app(null), goesOn))).toEqual(APP);
+  const skip = (value: string | null) => ({ annotations: { 'argocd.argoproj.io/skip-reconcile': value } });
+  const skipped = {
+    ...app({}),
+    metadata: { ...app({}).metadata, annotations: { 'argocd.argoproj.io/skip-reconcile': 'true' } },
+  };
+  for (const [one, patch] of [
+    [app({ enabled: false }), { spec: { syncPolicy: { automated: { enabled: true } } } }],
+    [app({}), { spec: { syncPolicy: { automated: { selfHeal: true } } } }],
+    [app({}), { operation: { sync: {} } }],
+    [skipped, { metadata: skip(null) }],
+    [skipped, { metadata: skip('false') }],
+  ] as const)
+    expect(after([...shop, one], patching(one, patch))).toContain(APP[0]);
   expect(after(shop, applying(app({}), true))).toEqual([...APP, EXPORTED]);
   expect(after(shop, applying(app(null), true))).toEqual([]);
   expect(after([make('v1 Namespace shop'), app(null)], patching(app(null), goesOn))).toEqual([]);

@@ -152,3 +152,9 @@ test('a slow review does not let a protecting step overtake a task', async () =>
   assertCode(ended, 0);
   expect([...new Set(ended.stdout.match(/(?<=Z )\w+(?=: done)/g))]).toEqual(['retain', 'flush', 'snapshot']);
 });
+
+test('a run that cannot take the Lease says that the data is not protected', async () => {
+  await place.fault({ resource: 'leases', verb: 'create' }, { status: { code: 500 } });
+  const ended = await place.run(['run', 'protect-data', '--target', 'sandbox', '--param', 'namespace=shop', '--yes']);
+  expect(ended.stdout).toContain('NOT all is protected');
+});

@@ -1,3 +1,4 @@
+import { isActing } from '../../inventory/acting.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf } from '../../inventory/flux.ts';
 import { ordinalsOf, setFactsOf } from '../../inventory/workloads.ts';
@@ -12,6 +13,7 @@ import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { onlyStops } from '../only-stops.ts';
+import { isSkipped } from './argocd-comparison.ts';
 import { mayStart, startedBy } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
@@ -66,7 +68,9 @@ export function placesOfClaims(changes: readonly Change[], objects: readonly Kub
 /** A freeze is made of such Changes. It must not wait for the cloud, which is asked about those namespaces. */
 function startsNothing(change: Change): boolean {
   const { before, after } = change;
+  if (change.endsPause) return true;
   if (before === null || after === null || fieldOf(after, 'operation')) return false;
+  if (JSON.stringify(fieldOf(before, 'metadata') ?? {}).includes('/skip-reconcile')) return false;
   return onlyStops(change) || fieldOf(after, 'spec') === undefined || fieldOf(after, 'spec', 'replicas') === 0;
 }
 
@@ -95,7 +99,7 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
       : byDeployers(view.ofKind('argoproj.io', 'Application').filter((one) => deploysInto(one, metadata.name)));
   if (isKind(is, 'argoproj.io', 'ApplicationSet')) return was ? undefined : byTemplate(is);
   if (isKind(is, 'argoproj.io', 'Application') || isFlux(is))
-    return goesOn(is) && !(was && goesOn(was)) ? byDeployers([is]) : undefined;
+    return reasonsToSync(is).some((one) => !was || !reasonsToSync(was).includes(one)) ? byDeployers([is]) : undefined;
   return !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
 }
 
@@ -177,6 +181,17 @@ function isFlux({ object: { apiVersion, kind } }: Thing): boolean {
 function goesOn(one: Thing): boolean {
   if (isFlux(one)) return !isSuspended(one);
   return isAutomated(one) || fieldOf(one.object, 'operation', 'sync') !== undefined;
+}
+
+/** Each new reason may make it deploy what is missing. Without `selfHeal`, Argo CD syncs each commit only once. */
+function reasonsToSync(one: Thing): string[] {
+  if (isFlux(one)) return goesOn(one) ? ['automated'] : [];
+  if (isSkipped(one)) return [];
+  const { object } = one;
+  const automated = isActing(object);
+  const heals = automated && fieldOf(object, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
+  const asked = fieldOf(object, 'operation', 'sync') !== undefined;
+  return Object.entries({ automated, heals, asked }).flatMap(([reason, holds]) => (holds ? reason : []));
 }
 
 function isAutomated({ object }: Thing): boolean {

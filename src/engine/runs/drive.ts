@@ -187,12 +187,14 @@ export function planContextOf(
 
 /**
  * Asks what must be asked first, then runs the lanes to wherever they get, and writes how it ended. The key is given back
- * in every case but a fence. All the while the key is renewed, and other terminals are heard.
+ * in every case but a fence. All the while the key is renewed, and other terminals are heard. `protecting` gives the ids of the
+ * steps that an error leaves undone.
  */
 export async function conduct(
   context: RunContext,
   request: DriveRequest,
   prepare: () => Promise<Ending | undefined>,
+  protecting: readonly string[] = [],
 ): Promise<RunResult> {
   const background = startBackground(context, request.store);
   let ending: Ending;
@@ -204,6 +206,7 @@ export async function conduct(
     context.drain.start({ is: 'failed', because: ending.because });
     if (ending.exit === 'failed')
       context.host.tell({ code: 'trouble', level: 'error', data: { because: ending.because } });
+    ending = withUnprotected(ending, context, protecting);
   } finally {
     await background.stop();
   }

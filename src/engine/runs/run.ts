@@ -39,7 +39,7 @@ import {
   protectOnly,
   type Lacking,
 } from './protect-first.ts';
-import { blockedProtection, withUnprotected } from './unprotected.ts';
+import { blockedProtection, openProtection, withUnprotected } from './unprotected.ts';
 import { validateReviewed } from '../planning/reviewed.ts';
 import { proxyReadsAhead } from '../planning/proxy-reads.ts';
 import { toldOf } from '../../model/told.ts';
@@ -87,10 +87,11 @@ export async function openRun(request: OpenRequest): Promise<RunResult> {
     throw error;
   }
   request.onOpened?.();
-  return conduct(context, request, async () => {
+  const prepare = async (): Promise<Ending | undefined> => {
     if (!(await knownServers(identity, context))) return endingUnapproved(context);
     return (await approve(plan, context, request)) ?? protectFirst(plan, context, request);
-  });
+  };
+  return conduct(context, request, prepare, openProtection(plan));
 }
 
 /**
@@ -106,8 +107,7 @@ export async function approve(
   if (missing.length > 0) await protectOnly(plan, await protectionIn(plan, request), missing, context);
   else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked })) return undefined;
   if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
-  const open = stepsOf(plan).flatMap(({ id, protects, effect }) => (protects && effect === 'changes' ? id : []));
-  return withUnprotected(endingNow(context, false), context, open);
+  return withUnprotected(endingNow(context, false), context, openProtection(plan));
 }
 
 /**

@@ -30,6 +30,11 @@ export function withUnprotected(ending: Ending, context: RunContext, blocked: re
   };
 }
 
+/** Ids of the protecting steps that have Changes. */
+export function openProtection(plan: Plan): string[] {
+  return stepsOf(plan).flatMap(({ id, protects, effect }) => (protects && effect === 'changes' ? id : []));
+}
+
 /** Ids of the protecting steps that are blocked. Where there is one, also of those that the plan puts off, and that would be blocked now. */
 export function blockedProtection(plan: Plan, blocked: readonly PlannedStep[]): string[] {
   const sure = blocked.filter(({ protects }) => protects);

@@ -48,7 +48,8 @@ async function waitForWorld(
     // With a person there, expired credentials are waited for: they are logging in, in another window.
     if (patience.elapsed >= limit && !(unauthorized && context.interactive)) {
       const because = `after ${formatDuration(limit)}: ${reasonOf(last)}`;
-      context.drain.start({ is: 'paused', because }, instance.id);
+      const isOfCloud = last instanceof Error && 'endpoint' in last && last.endpoint === 'aws';
+      context.drain.start({ is: 'paused', because, isOfCloud }, instance.id);
       return false;
     }
     await context.clock.sleep(Math.max(waitAsked(last), patience.nextPause()), context.drain.signal);
