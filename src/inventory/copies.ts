@@ -4,7 +4,7 @@ import { ownerOf } from './match.ts';
 
 /**
  * Ids of volumes that are copies of empty ones: made since the disaster from a snapshot that was taken since, too, of a volume that was
- * itself made since, or that nobody can ask about any more. Any other snapshot holds data of before. A nightly job takes snapshots of
+ * itself made empty since, or is such a copy, or that nobody can ask about any more. Any other snapshot holds data of before. A nightly job takes snapshots of
  * empty volumes as of others.
  */
 export async function emptyCopies(
@@ -20,14 +20,16 @@ export async function emptyCopies(
   const young = (await cloud.snapshots({ ids })).filter((one) => !one.isCopied && isSince(one.startTime));
   const sources = [...new Set(young.map(({ volumeId }) => volumeId))];
   const found = sources.length === 0 ? [] : await cloud.volumes({ ids: sources });
-  const there = new Map(found.map(({ id, createTime }) => [id, createTime]));
+  const there = new Map(found.map((one) => [one.id, one]));
+  const emptySources = await emptyCopies(found, cloud, impactAt);
   const gone = sources.filter((id) => !there.has(id));
   const taken = gone.length === 0 ? [] : await cloud.snapshots({ from: gone });
   const empty = new Set(
     young
       .filter((one) => {
-        const madeAt = there.get(one.volumeId);
-        return madeAt === undefined ? !isOfOldVolume(one, taken, impactAt) : isSince(madeAt);
+        const source = there.get(one.volumeId);
+        if (!source) return !isOfOldVolume(one, taken, impactAt);
+        return isSince(source.createTime) && (source.snapshotId === undefined || emptySources.has(source.id));
       })
       .map(({ id }) => id),
   );
@@ -73,6 +75,8 @@ export interface Source {
   readonly clusters: readonly string[];
   /** The id of the disk that it was taken of; of a copied snapshot that is not known. */
   readonly disk?: string;
+  /** Another disk and its snapshot lie between the two. */
+  readonly isIndirect?: true;
 }
 
 /** By the id of a disk that was made from a snapshot. `named` are snapshots whose claim is known without a tag. */
@@ -108,6 +112,27 @@ export async function sourcesOf(
     copies.flatMap(({ id, snapshotId }) => {
       const source = sources.get(snapshotId);
       return source === undefined ? [] : [[id, source] as const];
+    }),
+  );
+}
+
+/** A disk may be a copy of one that was itself restored since the incident start. Its old data is then that of the first snapshot. */
+export async function firstSources(
+  sources: ReadonlyMap<string, Source>,
+  cloud: Pick<CloudReader, 'snapshots' | 'volumes'>,
+  impactAt: string | undefined,
+): Promise<ReadonlyMap<string, Source>> {
+  const ids = [...sources.values()].flatMap(({ taken, disk }) => (isMadeAfter(taken, impactAt) && disk) || []);
+  if (ids.length === 0) return sources;
+  const disks = await cloud.volumes({ ids: [...new Set(ids)] });
+  const young = disks.filter(({ createTime }) => isMadeAfter(createTime, impactAt));
+  const earlier = await firstSources(await sourcesOf(young, cloud), cloud, impactAt);
+  const restored = new Set(young.flatMap(({ id, snapshotId }) => (snapshotId === undefined ? [] : id)));
+  return new Map(
+    [...sources].map(([id, source]) => {
+      const { disk = '', ...undated } = source;
+      // where the first snapshot is deleted, the data may be of any earlier time, as that of a copied snapshot
+      return [id, restored.has(disk) ? { ...(earlier.get(disk) ?? undated), isIndirect: true } : source];
     }),
   );
 }

@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
+import { isProvisioned } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
@@ -18,7 +19,7 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
       all.filter((one) => !isRestoredByStep(one)),
       at,
     );
-  return [chosenInstead, withoutPod, ageOfOthers, byTagsAlone, madeShortlyBefore, onSomeNode]
+  return [chosenInstead, withoutPod, ageOfOthers, byTagsAlone, byNameAlone, madeShortlyBefore, onSomeNode]
     .map((note) => note(claims, at))
     .join('');
 }
@@ -57,6 +58,8 @@ export function lossIn(claims: readonly ClaimFacts[], at: Indexed): Pick<Finding
     const pv = at.pvs.get(claim.volumeName ?? '');
     const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle) ?? '');
     const isOfEarlierRun = Date.parse(disk?.createTime ?? pv?.createdAt ?? '') < Date.parse(at.began ?? '');
+    // the step knows only the time of the last snapshot
+    if (at.sources.get(disk?.id ?? '')?.isIndirect) return false;
     return !isOfEarlierRun && (isRestoredByStep(claim) || disk?.tags[STEP_TAG] !== undefined);
   };
   const others = claims.filter((one) => !isOfStep(one));
@@ -145,6 +148,18 @@ function byTagsAlone(claims: readonly ClaimFacts[], at: Indexed): string {
   if (first === undefined) return '';
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
   return `; ${first}${more} ${found.length === 1 ? 'was' : 'were'} known by tags that name no cluster: check that the data is yours`;
+}
+
+/** A storage system may restore a backup under the old name. Only a cloud tells that from the old disk. */
+function byNameAlone(claims: readonly ClaimFacts[], at: Indexed): string {
+  const told = new Set(ofUnknownAge(claims, at));
+  const count = claims.filter((claim) => {
+    const pv = told.has(claim) || claim.restoredBy !== undefined ? undefined : at.pvs.get(claim.volumeName ?? '');
+    return pv && isYoung(pv.createdAt ?? '', at) && !isProvisioned(pv) && !at.disks?.has(diskOf(pv));
+  }).length;
+  return count === 0
+    ? ''
+    : `; drctl knows ${counted(count, 'disk')} only by name: if somebody has restored a backup under that name, later writes are missing`;
 }
 
 const HOUR = 3_600_000;

@@ -1,5 +1,5 @@
 import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
-import { emptyCopies, sourcesOf } from '../inventory/copies.ts';
+import { emptyCopies, firstSources, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
 import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
 import { isMadeAfter, SECOND } from '../inventory/lately.ts';
@@ -185,7 +185,8 @@ async function claimsIn(
   );
   const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
   const cloud = await disksOf([...new Set(ids)], world);
-  const sources = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
+  const direct = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
+  const sources = await firstSources(direct, world.cloud, since);
   const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
   const lost = endpoint === 'cluster' ? (cluster?.lost ?? []) : [];
   const place = { namespace, claims, volumes: owned, sources, choices, nodes, mounted, lost, now: targetTime(world) };
@@ -195,11 +196,8 @@ async function claimsIn(
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
   const own = endpoint === 'cluster' ? beforeIn(namespace, before, since) : [];
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
-  const rebound = boundByHand(
-    claims.filter(({ createdAt }) => isMadeAfter(createdAt, since)),
-    volumes,
-    began,
-  );
+  const young = claims.filter(({ createdAt }) => isMadeAfter(createdAt, since));
+  const rebound = boundByHand(young, volumes, began);
   const stand = claimFindings({
     ...place,
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
@@ -230,7 +228,10 @@ async function claimsIn(
     ...(since !== undefined && { since }),
     ...(began !== undefined && { began }),
   });
-  const known = new Set([...[...volumes, ...own].map(diskOf), ...[...sources.values()].map(({ disk }) => disk)]);
+  const known = new Set([
+    ...[...volumes, ...own].map(diskOf),
+    ...[...direct.values(), ...sources.values()].map(({ disk }) => disk),
+  ]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];

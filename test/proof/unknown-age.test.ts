@@ -8,7 +8,7 @@ function volume(name: string, handle: string, creationTimestamp: string) {
 }
 
 it.each([
-  ['the same one', ['fs-2'], /on their old volumes$/],
+  ['the same one', ['fs-2'], /on their old volumes; drctl knows 1 disk only by name/],
   ['another one', ['fs-1'], /unknown age.*may not have the data of \S+fs-1/],
   ['none', [], /unknown age, which a person has chosen$/],
 ])('without a cloud a chosen volume is old only if a dump shows that: the dump has %s', async (_, handles, text) => {

@@ -304,6 +304,7 @@ function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: s
       next: [
         showLine('pv'),
         'see the disks that a PersistentVolume or the tags of a claim name: drctl volumes',
+        'in a recovery, name a volume that has lost its claimRef: --choose NAMESPACE/CLAIM=VOLUME',
         'if the runbook has a later step that finds disks without a PersistentVolume, leave this one out: --skip STEP --because "…"',
       ],
     };

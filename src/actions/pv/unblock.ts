@@ -188,7 +188,7 @@ function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] 
 /** For several at once: each volume that is left out costs one more run. One file a volume, so that none is written over. */
 function terminatingLines(matches: readonly Match[]): string[] {
   const volumes = matches.map(({ own }) => own?.pv.name ?? 'NAME');
-  const claims = matches.flatMap(({ live }) => live?.name ?? []);
+  const claims = matches.flatMap(({ live }) => (live && !live.terminating ? live.name : []));
   const where = `kubectl -n ${matches[0]?.claim.namespace ?? ''}`;
   const [claim, isGone] =
     matches.length === 1

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { ec2Snapshot } from '../inventory/objects.ts';
+import { AFTER, disk, look, OWN_TAGS, WELL, wrongIn } from './shop.ts';
+
+/** The claim is on `vol-0`, which is `steps` copies away from the disk that `first` was taken of. */
+function lookAfter(steps: number, first: string) {
+  const each = Array.from({ length: steps }, (_, at) => at);
+  const volumes = each.map((at) =>
+    disk(`vol-${at}`, { createTime: AFTER, snapshotId: `snap-${at}`, tags: at === 0 ? OWN_TAGS : {} }),
+  );
+  const snapshots = each.map((at) =>
+    ec2Snapshot(`snap-${at}`, `vol-${at + 1}`, { startTime: at === steps - 1 ? first : AFTER, tags: OWN_TAGS }),
+  );
+  return look({ ...WELL, volumes, snapshots });
+}
+
+it.each([2, 3])('a disk that is %i copies away from an old snapshot has the data of that time', async (steps) => {
+  const findings = await lookAfter(steps, '2026-11-20T03:00:00Z');
+  expect(wrongIn(findings)).toEqual([]);
+  expect(findings.flatMap(({ exchanged }) => exchanged ?? []).join()).toContain('2026-11-20T03:00Z');
+});
+
+it.each([2, 3])('a disk that is %i copies away from a late snapshot may be empty', async (steps) => {
+  expect(wrongIn(await lookAfter(steps, AFTER)).join()).toContain('after the disaster began');
+});
