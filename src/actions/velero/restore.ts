@@ -82,6 +82,7 @@ interface Seen {
   readonly now: number;
   /** The warning that Velero does not run. */
   readonly down: string | undefined;
+  /** The warning about another Restore. */
   readonly busy: string | undefined;
   /** The namespace to restore. */
   readonly place: KubeObject | undefined;

@@ -71,7 +71,8 @@ function startsNothing(change: Change): boolean {
   if (change.endsPause) return true;
   if (before === null || after === null || fieldOf(after, 'operation')) return false;
   if (JSON.stringify(fieldOf(before, 'metadata') ?? {}).includes('/skip-reconcile')) return false;
-  return onlyStops(change) || fieldOf(after, 'spec') === undefined || fieldOf(after, 'spec', 'replicas') === 0;
+  const isScaledAway = !MAKERS.has(change.object.kind) && fieldOf(after, 'spec', 'replicas') === 0;
+  return onlyStops(change) || fieldOf(after, 'spec') === undefined || isScaledAway;
 }
 
 function deployedTo(kind: string, object: KubeObject): readonly string[] {
@@ -191,7 +192,9 @@ function reasonsToSync(one: Thing): string[] {
   const automated = isActing(object);
   const heals = automated && fieldOf(object, 'spec', 'syncPolicy', 'automated', 'selfHeal') === true;
   const asked = fieldOf(object, 'operation', 'sync') !== undefined;
-  return Object.entries({ automated, heals, asked }).flatMap(([reason, holds]) => (holds ? reason : []));
+  // Argo CD before 3.1 does not know `enabled: false`
+  const declared = isAutomated(one);
+  return Object.entries({ declared, automated, heals, asked }).flatMap(([reason, holds]) => (holds ? reason : []));
 }
 
 function isAutomated({ object }: Thing): boolean {

@@ -148,7 +148,7 @@ export async function protectOnly(
   else context.host.tell({ code: 'warning', level: 'warning', data: { because: missingText(missing) } });
 }
 
-/** The plan did not wait for some reviews. They are asked again once the data is protected. False: the run drains. */
+/** The plan did not wait for some reviews. They are asked again after the first protection. False: a right is missing, the rest is protected, and the run drains. */
 export async function isPermitted(plan: Plan, context: RunContext, request: DriveRequest): Promise<boolean> {
   const { kinds, world, runbook, untilPhase } = request;
   const asked = { ...plan, missing: await missingPermissions(plan.phases, kinds, world) };
