@@ -51,8 +51,9 @@ export function usesIn(objects: readonly KubeObject[], fallback: string, impactA
 }
 
 /** For `Uses.formats`. */
-export function formatOf({ volumeMode, fsType }: PvFacts): string | undefined {
-  return volumeMode === 'Block' ? volumeMode : fsType;
+export function formatOf({ volumeMode, fsType, partition }: PvFacts): string | undefined {
+  const format = volumeMode === 'Block' ? volumeMode : fsType;
+  return partition === undefined ? format : `${format ?? 'ext4'} on partition ${partition}`;
 }
 
 /** For `Use.at`. It is 0 where the dump shows no use before the incident start. */

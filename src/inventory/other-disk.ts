@@ -1,3 +1,4 @@
+import { STEP_TAG } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import { retainLine } from '../model/retain-line.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
@@ -68,16 +69,16 @@ export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt:
 }
 
 /** Somebody has written the PersistentVolume anew, and not as its dump is. The kubelet formats a raw disk that it takes for a filesystem. */
-export function otherFormatProblems(
-  { pv }: OwnVolume,
-  { uses }: ExpectedClaim,
-  impactAt: string | undefined,
-): Problem[] {
-  const was = uses?.formats.get(pv.handle ?? '');
+export function otherFormatProblems(own: OwnVolume, claim: ExpectedClaim, impactAt: string | undefined): Problem[] {
+  const { pv } = own;
+  const was = claim.uses?.formats.get(pv.handle ?? '') ?? formatOfOriginal(own, claim, impactAt);
   // drivers take ext4 where no type is named
   const is = formatOf(pv) ?? 'ext4';
   if (was === undefined || was === is || !isDisk(pv) || !isMadeAfter(pv.createdAt, impactAt)) return [];
-  const harm = was === 'Block' ? 'The first pod would FORMAT it' : 'A pod may be unable to use it';
+  const harm =
+    was.startsWith('Block') && !is.startsWith('Block')
+      ? 'The first pod would FORMAT it'
+      : 'A pod may be unable to use it';
   const next = [
     `keep its disk first: ${retainLine(pv.name)}`,
     `stop its pods, and delete its claim, if there is one. Then delete this PersistentVolume, and let pv/rebuild make it from the manifests: kubectl delete pv ${pv.name}`,
@@ -86,6 +87,19 @@ export function otherFormatProblems(
   return [
     { code: 'volume-mode', text: `${pv.name} takes its disk for ${is}, and the manifests say ${was}. ${harm}`, next },
   ];
+}
+
+/** A disk that somebody has restored by hand has the format of the claim's old disks, where these all have the same. */
+function formatOfOriginal(
+  own: OwnVolume,
+  { namespace, name, uses }: ExpectedClaim,
+  impactAt: string | undefined,
+): string | undefined {
+  const isByHand =
+    isRestored(own, impactAt) && own.pv.restoredFrom === undefined && own.cloud?.tags[STEP_TAG] === undefined;
+  const earlier = isByHand ? uses?.byClaim.get(`${namespace}/${name}`) : undefined;
+  const [format, ...others] = new Set(earlier?.map(({ handle = '' }) => uses?.formats.get(handle)));
+  return others.length === 0 ? format : undefined;
 }
 
 function isRestored({ pv, cloud }: OwnVolume, impactAt: string | undefined): boolean {

@@ -29,6 +29,8 @@ export interface PvFacts {
   /** What it asks of a node, where EC2 does not tell its zone: one of these terms, as they stand on it. */
   readonly nodeTerms?: readonly unknown[];
   readonly fsType?: string;
+  /** From 1. Absent: the whole disk. */
+  readonly partition?: number;
   readonly volumeMode?: string;
   /** `""`: no class. */
   readonly storageClass: string;
@@ -82,7 +84,7 @@ export const ZONE_KEYS = [ZONE_KEY, 'topology.ebs.csi.aws.com/zone', OLD_ZONE_KE
 
 export function pvFactsOf(pv: KubeObject): PvFacts {
   const capacity = textAt(pv, 'spec', 'capacity', 'storage');
-  const source = sourceOf(pv);
+  const source = { ...layoutOf(pv), ...sourceOf(pv) };
   const nodeTerms = listAt(pv, 'spec', 'nodeAffinity', 'required', 'nodeSelectorTerms');
   const optional = {
     ...source,
@@ -156,6 +158,14 @@ function sourceOf(pv: KubeObject): { driver?: string; handle?: string; fsType?: 
     handle: normaliseHandle(IN_TREE_EBS, inTree),
     ...(fsType !== undefined && { fsType }),
   };
+}
+
+/** In-tree sources all have these fields under the same names. The CSI drivers of EBS and GCE read `partition` from the attributes. */
+function layoutOf({ spec }: KubeObject): Pick<PvFacts, 'fsType' | 'partition'> {
+  const sources: unknown[] = Object.values(spec ?? {});
+  const find = (...path: string[]) => sources.map((one) => fieldOf(one, ...path)).find(Boolean);
+  const [fsType, partition] = [find('fsType'), Number(find('partition') ?? find('volumeAttributes', 'partition'))];
+  return { ...(typeof fsType === 'string' && { fsType }), ...(partition > 0 && { partition }) };
 }
 
 /** An EBS volume without fsType is ext4 on the node (fact 48). */

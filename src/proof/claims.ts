@@ -213,7 +213,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   const from =
     disk.snapshotId === undefined
       ? 'as a new, empty disk'
-      : `from ${disk.snapshotId} (taken since, of no older volume that is there)`;
+      : `from ${disk.snapshotId} (a late snapshot, which may be of an empty disk)`;
   const text = `Claim ${name} is on volume ${id}, which was made ${from} at ${disk.createTime}, after the disaster began${unfilled}${instead}`;
   return { state: 'bad', text, look };
 }

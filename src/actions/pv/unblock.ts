@@ -39,7 +39,10 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
       `if it is wrong, and not swapped: stop what uses the claim and, once its volume has policy Retain, ${where} delete pvc ${claim.name}`,
     ];
   },
-  'two-claims': () => ['say another volume for one of them: --choose NAMESPACE/CLAIM=VOLUME'],
+  'two-claims': () => [
+    'say another volume for one of them: --choose NAMESPACE/CLAIM=VOLUME',
+    'if one of them is no longer needed, take it out of the manifests: --accept-definition --because "…"',
+  ],
   'no-pv': (match) => {
     const { claim, candidates } = match;
     const taken = candidates.find(({ under }) => under?.claim);

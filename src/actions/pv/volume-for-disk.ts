@@ -1,6 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { type ClassFacts, classOf } from '../../inventory/storage-class.ts';
-import { numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { textsAt } from '../../inventory/fields.ts';
 import { pvFactsOf, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
@@ -47,10 +47,7 @@ export function volumeForDisk(
   const driver = named.provisioner === IN_TREE_EBS ? EBS_CSI : named.provisioner;
   const volumeMode = was?.volumeMode ?? claim.volumeMode ?? 'Filesystem';
   const mountOptions = was ? textsAt(earlier, 'spec', 'mountOptions') : named.mountOptions;
-  const partition =
-    was &&
-    (textAt(earlier, 'spec', 'csi', 'volumeAttributes', 'partition') ??
-      numberAt(earlier, 'spec', 'awsElasticBlockStore', 'partition'));
+  const partition = was?.partition;
   const zone = { key: ZONE_KEY, operator: 'In', values: [disk.zone] };
   return {
     apiVersion: 'v1',

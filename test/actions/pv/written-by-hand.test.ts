@@ -125,3 +125,29 @@ it('before advice to free a disk from another claim, that disk is kept', async (
   const found = await planIn(pvRebind, { namespace: 'shop', claims: ['home'] }, still, IMPACT);
   expect(('next' in found ? found.next : []).join('\n')).toMatch(/patch pv pv-0 .*once that claim is gone/s);
 });
+
+const ebs = (volumeHandle: string, more = {}) => ({ csi: { driver: 'ebs.csi.aws.com', volumeHandle, ...more } });
+const gce = (more = {}) => ({ gcePersistentDisk: { pdName: 'home', ...more } });
+
+it.each([
+  [ebs('vol-0', { volumeAttributes: { partition: '1' } }), ebs('vol-0'), 'ext4 on partition 1'],
+  [{ awsElasticBlockStore: { volumeID: 'vol-0', partition: 2 } }, ebs('vol-0'), 'ext4 on partition 2'],
+  [gce({ partition: 1 }), gce(), 'ext4 on partition 1'],
+  [gce({ fsType: 'xfs' }), gce(), 'xfs'],
+  [ebs('vol-gone', { fsType: 'xfs' }), ebs('vol-0'), 'xfs'],
+])('a volume that was dumped as %j is not used as %j', async (was, is, format) => {
+  const [before, after] = ['2026-01-01T00:00:00Z', '2026-11-20T10:30:00Z'];
+  const volume = (source: object, creationTimestamp: string, phase: string): KubeObject => ({
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: phase.toLowerCase(), creationTimestamp },
+    spec: { ...source, claimRef: { namespace: 'shop', name: 'home' } },
+    status: { phase },
+  });
+  const still = {
+    objects: [...objects, namespaceObject(), volume(is, after, 'Available')],
+    volumes: 'csi' in is ? [ec2VolumeFor('vol-0', 'home', { snapshotId: 'snap-1', createTime: after })] : [],
+    files: filesOf(claim({}), volume(was, before, 'Bound')),
+  };
+  expect(JSON.stringify(await planIn(pvRebind, STEP, still, IMPACT))).toContain(`the manifests say ${format}.`);
+});
