@@ -74,14 +74,16 @@ export function otherFormatProblems(own: OwnVolume, claim: ExpectedClaim, impact
   const was = claim.uses?.formats.get(pv.handle ?? '') ?? formatOfOriginal(own, claim, impactAt);
   // drivers take ext4 where no type is named
   const is = formatOf(pv) ?? 'ext4';
-  if (was === undefined || was === is || !isDisk(pv) || !isMadeAfter(pv.createdAt, impactAt)) return [];
+  if (was === undefined || was === is || !isMadeAfter(pv.createdAt, impactAt)) return [];
+  // a share has no format, and a raw volume is no share, however many may write to it
+  if (!isDisk(pv) && !was.startsWith('Block')) return [];
   const harm =
     was.startsWith('Block') && !is.startsWith('Block')
       ? 'The first pod would FORMAT it'
       : 'A pod may be unable to use it';
   const next = [
     `keep its disk first: ${retainLine(pv.name)}`,
-    `stop its pods, and delete its claim, if there is one. Then delete this PersistentVolume, and let pv/rebuild make it from the manifests: kubectl delete pv ${pv.name}`,
+    `stop its pods, and delete its claim, if there is one. Then delete this PersistentVolume, and write it again as ${was}, or let pv/rebuild make it from the manifests: kubectl delete pv ${pv.name}`,
     'if the manifests are wrong, correct them, and resume with --accept-definition --because "…"',
   ];
   return [
@@ -97,9 +99,11 @@ function formatOfOriginal(
 ): string | undefined {
   const isByHand =
     isRestored(own, impactAt) && own.pv.restoredFrom === undefined && own.cloud?.tags[STEP_TAG] === undefined;
-  const earlier = isByHand ? uses?.byClaim.get(`${namespace}/${name}`) : undefined;
+  // without a cloud, files may have been copied to another filesystem. A raw disk has no files.
+  const mayBeRaw = !own.cloud && !isProvisioned(own.pv);
+  const earlier = isByHand || mayBeRaw ? uses?.byClaim.get(`${namespace}/${name}`) : undefined;
   const [format, ...others] = new Set(earlier?.map(({ handle = '' }) => uses?.formats.get(handle)));
-  return others.length === 0 ? format : undefined;
+  return others.length === 0 && (isByHand || format === 'Block') ? format : undefined;
 }
 
 function isRestored({ pv, cloud }: OwnVolume, impactAt: string | undefined): boolean {

@@ -120,9 +120,9 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
   };
 }
 
-/** Drivers of NFS, SMB, iSCSI and Ceph find a volume by such attributes. Its handle may be any name. */
+/** Drivers of NFS, SMB, iSCSI, Ceph and object stores find a volume by such attributes. Its handle may be any name. */
 const ADDRESS =
-  /^(?:server|share|shareName|source|subDir|(?:root)?path|(?:target)?portal|iqn|lun|clusterID|pool|imageName)$/i;
+  /^(?:server|share|shareName|source|subDir|(?:root)?path|(?:target)?portal|iqn|lun|clusterID|pool|imageName|fsName|bucket(?:Name)?|containerName|folderName|storageAccount|prefix|ip|volume)$/i;
 
 function addressOf(pv: KubeObject): string | undefined {
   const attributes = fieldOf(pv, 'spec', 'csi', 'volumeAttributes');

@@ -143,7 +143,11 @@ function askWhich(claim: ExpectedClaim, because: string, all: readonly PvFacts[]
     next: [
       'see all that survived: drctl volumes',
       ...choices,
-      ...(all.length === 0 ? [`if you find its disk: --choose ${labelOf(claim)}=VOLUME`] : []),
+      ...(all.length === 0
+        ? [
+            `if you find its disk, add a step with pv/rebuild before this one, unless there is one. Then name the disk: --choose ${labelOf(claim)}=VOLUME`,
+          ]
+        : []),
     ],
   };
 }

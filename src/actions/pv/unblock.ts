@@ -104,7 +104,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     ...remakeLines(match.own?.pv.name ?? 'NAME', 'if it is the right disk', 'zone'),
   ],
   'no-node': nodeLines,
-  'volume-mode': pvLine,
+  'volume-mode': modeLines,
   'access-modes': pvLine,
   class: pvLine,
   'attached-elsewhere': ({ own }) => {
@@ -366,6 +366,16 @@ function sizeLines(match: Match): readonly string[] {
   return [
     ...(match.own?.cloud ? volumeLine(match) : [showLine('pv', match.own?.pv.name)]),
     `an override changes no size. For more room, raise the request once the claim is Bound: kubectl -n ${namespace} edit pvc ${name}`,
+  ];
+}
+
+/** Only the way in which the data was written is right. To make the claim fit the volume may format a raw disk. */
+function modeLines({ own }: Match): readonly string[] {
+  return [
+    showLine('pv', own?.pv.name),
+    'find out which volumeMode the data was written with. A raw disk (Block) that is used as Filesystem gets FORMATTED',
+    'if the PersistentVolume is wrong, give it policy Retain, delete its claim and then its object, and write it again with that mode',
+    'only if the PersistentVolume is right, ask for the same in the manifest of the claim',
   ];
 }
 

@@ -134,6 +134,8 @@ it.each([
   [{ awsElasticBlockStore: { volumeID: 'vol-0', partition: 2 } }, ebs('vol-0'), 'ext4 on partition 2'],
   [gce({ partition: 1 }), gce(), 'ext4 on partition 1'],
   [gce({ fsType: 'xfs' }), gce(), 'xfs'],
+  [{ ...gce(), volumeMode: 'Block' }, { ...gce(), accessModes: ['ReadWriteMany'] }, 'Block'],
+  [{ ...gce(), volumeMode: 'Block' }, gce({ pdName: 'restored' }), 'Block'],
   [ebs('vol-gone', { fsType: 'xfs' }), ebs('vol-0'), 'xfs'],
 ])('a volume that was dumped as %j is not used as %j', async (was, is, format) => {
   const [before, after] = ['2026-01-01T00:00:00Z', '2026-11-20T10:30:00Z'];
