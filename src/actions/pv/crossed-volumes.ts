@@ -1,12 +1,9 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import type { Origins } from '../../inventory/data-age.ts';
 import { futurePods } from '../../inventory/future-pods.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
 import { memberEndOf } from '../../inventory/member-names.ts';
-import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
+import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
-import { snapshotSourcesIn } from '../../inventory/volume-snapshots.ts';
-import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
@@ -47,8 +44,7 @@ export function blockedByCrossing(
   situation: Situation,
 ): Planned | undefined {
   if (!origins || pairings.every(({ claim }) => claim.chosen === undefined)) return undefined;
-  const dumped = dumpedNames(namespace, manifests, situation);
-  const parts = new Map(pairings.flatMap((one) => partOf(one, origins, dumped)).map((one) => [one.name, one]));
+  const parts = new Map(pairings.flatMap((one) => partOf(one, origins)).map((one) => [one.name, one]));
   for (const { claims } of futurePods(namespace, manifests, [...parts.keys()])) {
     for (const [one, other] of pairsOf(claims.flatMap((name) => parts.get(name) ?? []))) {
       const wrong = crossingOf(one, other);
@@ -70,20 +66,15 @@ export function blockedByCrossing(
   return undefined;
 }
 
-/** By the handle of a volume, or by its name where it has none: the claim that a dump from before the incident start gives it. */
-function dumpedNames(namespace: string, manifests: readonly KubeObject[], { impactAt }: Situation): Map<string, Name> {
-  const old = manifests.filter(({ metadata }) => !isMadeAfter(metadata.creationTimestamp, impactAt));
-  const volumes = old.filter(({ kind }) => kind === 'PersistentVolume').map(pvFactsOf);
-  // a later entry wins
-  return new Map<string, Name>([
-    ...snapshotSourcesIn(old, namespace).map((one) => [one.handle, { ...one, name: one.claim }] as const),
-    ...volumes.flatMap(({ name, handle = name, claim }) => (claim ? [[handle, claim] as const] : [])),
-    ...dumpedClaimsIn(old, namespace).map((one) => [one.handle ?? one.volume, one] as const),
-  ]);
+/** The claim that had this volume last, by the dumps from before the incident start. `volume` is its handle, or its name where it has none. */
+function lastUser(volume: string, { uses }: ExpectedClaim): Name | undefined {
+  const all = uses?.byHandle.get(volume) ?? uses?.byVolume.get(volume) ?? [];
+  const [namespace, name] = all.toSorted((a, b) => b.at - a.at || 0)[0]?.claim.split('/') ?? [];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
 }
 
 /** The claimRef counts last, and only of a volume that has lost its claim: drctl and people rewrite it during a recovery. */
-function partOf({ claim, own }: Pairing, { snapshots }: Origins, dumped: ReadonlyMap<string, Name>): Part[] {
+function partOf({ claim, own }: Pairing, { snapshots }: Origins): Part[] {
   const { pv, cloud } = own ?? {};
   const volume = cloud?.id ?? pv?.handle ?? pv?.name;
   if (volume === undefined) return [];
@@ -93,7 +84,7 @@ function partOf({ claim, own }: Pairing, { snapshots }: Origins, dumped: Readonl
   const was =
     claim.chosen === undefined
       ? claim
-      : (dumped.get(snapshot?.volumeId ?? volume) ?? (tagged && claimIn(tagged)) ?? left);
+      : (lastUser(snapshot?.volumeId ?? volume, claim) ?? (tagged && claimIn(tagged)) ?? left);
   return was ? [{ name: claim.name, was, volume }] : [];
 }
 
@@ -102,16 +93,20 @@ function pairsOf(parts: readonly Part[]): (readonly [Part, Part])[] {
 }
 
 function crossingOf(one: Part, other: Part): string | undefined {
-  const countMembers = (...claims: readonly Pick<Name, 'name'>[]): number =>
-    new Set(claims.flatMap(({ name }) => memberEndOf(name)?.member ?? [])).size;
-  if (
-    countMembers(one, other) === 1 &&
-    (countMembers(one.was, other.was) > 1 || one.was.namespace !== other.was.namespace)
-  )
+  const [now, then] = [membersOf(one, other), membersOf(one.was, other.was)];
+  // a claim that all members share may well come from elsewhere
+  if (now === 'one' && (then === 'two' || one.was.namespace !== other.was.namespace))
     return 'By their names, these were of two members, and may not fit together';
   const isSwapped = (a: Part, b: Part): boolean =>
     ownWords(a.name, b.name).some((word) => ownWords(b.was.name, a.was.name).includes(word));
   return isSwapped(one, other) || isSwapped(other, one) ? 'By their names, these are swapped' : undefined;
+}
+
+/** Undefined where a name does not tell its member. */
+function membersOf(...claims: readonly Pick<Name, 'name'>[]): 'one' | 'two' | undefined {
+  const members = new Set(claims.map(({ name }) => memberEndOf(name)?.member));
+  if (members.has(undefined)) return undefined;
+  return members.size === 1 ? 'one' : 'two';
 }
 
 /** The words that a name has more often than another: `wal`, for `db-1-wal` and `db-1`. */

@@ -103,3 +103,23 @@ describe.each(['tags', 'a dump'])('where only %s can tell the earlier claims', (
     expect(JSON.stringify(planned).includes('One pod uses both')).toBe(isCrossed);
   });
 });
+
+it('a claim that all members share may come from another namespace', async () => {
+  const set = resource('apps/v1', 'StatefulSet', {
+    template: { spec: { volumes: [{ name: 'files', persistentVolumeClaim: { claimName: 'files' } }] } },
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }],
+  });
+  const dumps = ['shop/data-db-0', 'media/files'].map((claim, at) =>
+    pvObject({ name: `pv-${at}`, handle: `vol-${at}`, claim, phase: 'Bound' }),
+  );
+  const world = {
+    objects: [nodeObject()],
+    volumes: [ec2Volume('vol-0'), ec2Volume('vol-1')],
+    files: [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items: [set, ...dumps] }) }],
+  };
+  const situation = { impactAt: SINCE, choices: { 'shop/files': 'pv-1' } };
+  expect(await planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, world, situation)).toMatchObject({
+    effect: 'changes',
+    items: { length: 2 },
+  });
+});
