@@ -85,6 +85,7 @@ describe('overrides', () => {
     async (guard) => {
       const bench = blocked();
       expect(await bench.run({ override: [guard], script: yes })).toMatchObject({ exit: 'paused' });
+      expect(JSON.stringify(bench.host.notices)).toContain(`--override ${guard} had no effect`);
       expect(exceptions(bench)).toEqual([]);
     },
   );

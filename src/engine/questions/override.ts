@@ -55,6 +55,14 @@ export async function override(
   return true;
 }
 
+/** An override is only journaled with the evidence that it met. So one that met none is not kept for the next resume. */
+export function tellUnusedOverrides({ given, host }: { readonly given?: GivenOverrides; readonly host: Host }): void {
+  if (!given || given.guards.size === 0) return;
+  const flags = [...given.guards].map((guard) => `--override ${guard}`).join(' ');
+  const because = `${flags} had no effect this time, and is not kept. If a step asks for it later, give it again`;
+  host.tell({ code: 'warning', level: 'warning', data: { because } });
+}
+
 /** Nothing but questions is in the way. */
 export function isAsked(guards: readonly Guard[] = []): boolean {
   return guards.length > 0 && guards.every(({ asks }) => asks === true);

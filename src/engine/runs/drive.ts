@@ -30,7 +30,7 @@ import { savedIn } from '../steps/saved.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { runLanes } from './lanes.ts';
 import type { PlanContext } from '../planning/look.ts';
-import { overridesIn, type GivenOverrides } from '../questions/override.ts';
+import { overridesIn, tellUnusedOverrides, type GivenOverrides } from '../questions/override.ts';
 import { endingOf, endingOfError, type Ending, type RunResult } from './outcome.ts';
 import { recoversAny } from '../planning/plan.ts';
 import { verbsOfKinds } from '../planning/preflight.ts';
@@ -247,6 +247,7 @@ async function endRun(context: RunContext, ending: Ending, store: RunStore): Pro
     await recorder.release().catch(() => undefined);
   }
   const code = ending.event?.type === 'run.ended' ? 'run.ended' : 'run.paused';
+  if (code === 'run.paused') tellUnusedOverrides(context);
   host.tell({
     code,
     level: ending.exit === 'done' ? 'info' : 'warning',
