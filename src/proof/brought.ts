@@ -1,18 +1,24 @@
 import pLimit from 'p-limit';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
-import { labelOf, type ObjectRef } from '../model/object-ref.ts';
+import { groupOf, labelOf, type ObjectRef } from '../model/object-ref.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 
-/** Kinds that do not go away by themselves. Claims, workloads and Services have checks of their own. */
-const LASTING =
-  /^(?:ConfigMap|Secret|ServiceAccount|Role|RoleBinding|Ingress|HTTPRoute|NetworkPolicy|CronJob|Schedule)$/;
+/** By API group: Jobs, and the kinds that do not go away by themselves. Claims, workloads and Services have checks of their own. */
+const WATCHED: Readonly<Record<string, readonly string[]>> = {
+  '': ['ConfigMap', 'Secret', 'ServiceAccount'],
+  batch: ['CronJob', 'Job'],
+  'rbac.authorization.k8s.io': ['Role', 'RoleBinding'],
+  'networking.k8s.io': ['Ingress', 'NetworkPolicy'],
+  'gateway.networking.k8s.io': ['HTTPRoute'],
+  'velero.io': ['Schedule'],
+};
 
 /** What the run has created or unpaused on the target's cluster, and what is gone, paused or failed now. No pod shows that. */
 export async function broughtFindings(brought: readonly ObjectRef[], kube: KubeReader): Promise<Finding[]> {
   const watched = brought.filter(
-    ({ endpoint, kind }) => endpoint === 'cluster' && (LASTING.test(kind) || kind === 'Job'),
+    ({ endpoint, apiVersion = 'v1', kind }) => endpoint === 'cluster' && WATCHED[groupOf(apiVersion)]?.includes(kind),
   );
   const found = await pLimit(8).map(watched, async (ref): Promise<Finding[]> => {
     const { apiVersion = 'v1', kind, namespace = '', name } = ref;
