@@ -74,3 +74,12 @@ export function untolerated(spec: unknown, taints: readonly unknown[] = []): str
     'key',
   );
 }
+
+/** The node labels in whose values any two pods of this workload must differ, by its required anti-affinity. */
+export function apartBy({ owner, spec }: FuturePod): string[] {
+  const labels = fieldOf(owner, 'spec', 'template', 'metadata', 'labels');
+  const own = Object.fromEntries(Object.keys(labels ?? {}).map((key) => [key, textAt(labels, key) ?? '']));
+  return listAt(spec, 'affinity', 'podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution')
+    .filter((term) => fieldOf(term, 'labelSelector') && selects(fieldOf(term, 'labelSelector'), own))
+    .flatMap((term) => textAt(term, 'topologyKey') ?? []);
+}

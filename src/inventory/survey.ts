@@ -69,6 +69,8 @@ export interface NodeFacts {
   readonly createdAt?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: readonly unknown[];
+  /** The CSI drivers that run there. Absent where no kubelet tells them. */
+  readonly drivers?: readonly string[];
 }
 
 export async function survey(world: ReadWorld, scope: SurveyScope): Promise<Survey> {
@@ -180,6 +182,15 @@ export function nodeFactsOf(node: KubeObject): NodeFacts {
     ...(instance !== undefined && { instance }),
     ...(node.metadata.creationTimestamp !== undefined && { createdAt: node.metadata.creationTimestamp }),
     ...(taints.length > 0 && { taints }),
+    ...driversOn(node),
     ...(node.metadata.labels && { labels: node.metadata.labels }),
   };
+}
+
+/** A kubelet always writes the first annotation. It writes the second, a JSON map of driver to node id, once a driver has registered (fact 83). */
+function driversOn({ metadata: { annotations = {} } }: KubeObject): Pick<NodeFacts, 'drivers'> {
+  const hasKubelet = annotations['volumes.kubernetes.io/controller-managed-attach-detach'] !== undefined;
+  const ids = annotations['csi.volume.kubernetes.io/nodeid'];
+  if (ids === undefined) return hasKubelet ? { drivers: [] } : {};
+  return { drivers: [...ids.matchAll(/"([\w.-]+)"\s*:/g)].flatMap(([, driver]) => driver ?? []) };
 }

@@ -1,12 +1,13 @@
 import { fieldOf } from './fields.ts';
 
 export const IN_TREE_EBS = 'kubernetes.io/aws-ebs';
+const CSI_EBS = 'ebs.csi.aws.com';
 export const AUTO_MODE_EBS = 'ebs.csi.eks.amazonaws.com';
 /**
  * The drivers of EBS, one after the other: the in-tree plug-in, the CSI driver, and that of EKS Auto Mode. A volume that moved
  * from one to the next is still the same EC2 volume (fact 49).
  */
-const EBS_DRIVERS: readonly string[] = [IN_TREE_EBS, 'ebs.csi.aws.com', AUTO_MODE_EBS];
+const EBS_DRIVERS: readonly string[] = [IN_TREE_EBS, CSI_EBS, AUTO_MODE_EBS];
 const EBS_ID = /^vol-[0-9a-zA-Z][0-9a-zA-Z-]*$/;
 
 export function isEbs(driver: string): boolean {
@@ -95,4 +96,10 @@ export function inTreeSourceOf(
 /** Whether volumes of this driver are folders or devices of one node. */
 export function isOfNode(driver: string | undefined): boolean {
   return driver === 'local' || driver === 'hostPath';
+}
+
+/** The CSI driver that a node needs for a volume of this driver. Undefined for in-tree sources, apart from EBS, which has moved to CSI. */
+export function csiDriverOf(driver: string | undefined): string | undefined {
+  if (driver === IN_TREE_EBS) return CSI_EBS;
+  return driver === undefined || driver in SOURCES ? undefined : driver;
 }

@@ -52,6 +52,7 @@ function nodeOf({ node, instance, zone }: Machine): KubeObject {
         'kwok.x-k8s.io/node': 'fake',
         // As every kubelet says of itself: without it the attach-detach controller passes the node by.
         'volumes.kubernetes.io/controller-managed-attach-detach': 'true',
+        'csi.volume.kubernetes.io/nodeid': JSON.stringify({ [driver]: instance }),
       },
       labels: {
         'kubernetes.io/hostname': node,

@@ -174,7 +174,7 @@ function leftText(
   if (mayBeEmpty && snapshotId !== undefined)
     return `volume ${id} of ${of} MAY BE EMPTY: it is from ${snapshotId}, which was taken after the incident start. ${rival?.id ?? ''} was taken of an earlier volume`;
   if (mayBeEmpty)
-    return `volume ${id} of ${of} was made EMPTY after the incident start, and Velero may have put no data on it. ${rival?.id ?? ''} was taken of an earlier volume`;
+    return `volume ${id} of ${of} was made EMPTY after the incident start, and a restore may have put no data on it. ${rival?.id ?? ''} was taken of an earlier volume`;
   return `volume ${id} is left of ${of}, but ${rival?.id ?? ''} was taken of another one${rival ? ` at ${rival.startTime.slice(0, 16)}Z` : ''}: the claim may have been on that one last`;
 }
 

@@ -298,13 +298,15 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
       ...gone,
     };
   const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));
-  const zones = new Map(matches.map(({ claim, own }) => [claim.name, own?.cloud?.zone ?? own?.pv.zone]));
+  const disks = new Map(
+    matches.map(({ claim, own }) => [claim.name, { zone: own?.cloud?.zone ?? own?.pv.zone, driver: own?.pv.driver }]),
+  );
   const minds = [
     ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
     ...seen.databases.flatMap((one) => [emptyMembersText(one, left, seen.manifests), madeEarlyText(one, renewed)]),
-    unplacedText(given.namespace, zones, seen.manifests, seen.survey.nodes),
+    unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),
     unnamed,
   ].filter((one) => one !== undefined);

@@ -1,6 +1,7 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
+import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
@@ -227,7 +228,11 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];
   if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
-  const zones = new Map(options.map(({ match, only }) => [match.claim.name, (only?.disk ?? match.own?.cloud)?.zone]));
+  const drivers = new Map(found.map(({ match, made }) => [match, textAt(made, 'spec', 'csi', 'driver')]));
+  const places = options.map(({ match, only }) => {
+    const zone = (only?.disk ?? match.own?.cloud)?.zone;
+    return [match.claim.name, { zone, driver: drivers.get(match) }] as const;
+  });
   const items = found.flatMap(({ match, made }) => (typeof made === 'string' ? [] : [itemOf(match, made, situation)]));
   return {
     effect: 'changes',
@@ -246,7 +251,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       unseenText(found),
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
-      unplacedText(given.namespace, zones, seen.manifests, seen.survey.nodes),
+      unplacedText(given.namespace, new Map(places), seen.manifests, seen.survey.nodes),
       unclearText(found, seen.survey, situation),
     ),
     evidence,

@@ -4,11 +4,25 @@ import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inven
 import { planIn } from '../planning.ts';
 
 const taint = { key: 'pool', value: 'gpu', effect: 'NoSchedule' };
+const DRIVERS = 'csi.volume.kubernetes.io/nodeid';
 
-async function mindOf({ pod = {}, taints = [] as object[], logs = 'eu-west-1a' }): Promise<string | undefined> {
-  const zones = Object.entries({ 'data-db-0': 'eu-west-1a', 'logs-db-0': logs });
+function apartFrom(app: string, topologyKey = 'topology.kubernetes.io/zone') {
+  const term = { topologyKey, labelSelector: { matchLabels: { app } } };
+  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+}
+
+async function mindOf({
+  pod = {},
+  taints = [] as object[],
+  logs = 'eu-west-1a',
+  annotations = {},
+  replicas = 1,
+}): Promise<string | undefined> {
+  const zones = [0, 1]
+    .slice(0, replicas)
+    .flatMap((n) => Object.entries({ [`data-db-${n}`]: 'eu-west-1a', [`logs-db-${n}`]: logs }));
   const volumeClaimTemplates = ['data', 'logs'].map((name) => ({ metadata: { name }, spec: {} }));
-  const spec = { template: { spec: pod }, volumeClaimTemplates };
+  const spec = { replicas, template: { metadata: { labels: { app: 'db' } }, spec: pod }, volumeClaimTemplates };
   const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db', namespace: 'shop' }, spec };
   const planned = await planIn(
     pvRebind,
@@ -16,7 +30,7 @@ async function mindOf({ pod = {}, taints = [] as object[], logs = 'eu-west-1a' }
     {
       objects: [
         namespaceObject(),
-        { ...nodeObject(), spec: { taints } },
+        { ...nodeObject(), metadata: { ...nodeObject().metadata, annotations }, spec: { taints } },
         nodeObject('node-b', 'eu-west-1b'),
         ...zones.map(([name, zone]) => pvObject({ name, handle: `vol-${name}`, claim: `shop/${name}`, zone })),
       ],
@@ -33,6 +47,9 @@ it.each([
   ['no node there has the labels', { pod: { nodeSelector: { 'topology.kubernetes.io/zone': 'eu-west-1b' } } }],
   ['the taint pool', { taints: [taint] }],
   ['the taint pool', { taints: [taint], pod: { tolerations: [{ ...taint, value: 'db' }] } }],
+  ['CSI driver ebs.csi.aws.com', { annotations: { [DRIVERS]: '{"efs.csi.aws.com":"i-1"}' } }],
+  ['CSI driver ebs.csi.aws.com', { annotations: { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' } }],
+  ['anti-affinity', { replicas: 2, pod: apartFrom('db') }],
 ])('the plan warns of a pod that no node can take: %s', async (text, world) => {
   expect(await mindOf(world)).toContain(text);
 });
@@ -43,6 +60,10 @@ it.each([
   { taints: [{ ...taint, effect: 'PreferNoSchedule' }] },
   { taints: [taint], pod: { tolerations: [{ key: 'pool', value: 'gpu' }] } },
   { taints: [taint], pod: { tolerations: [{ operator: 'Exists' }] } },
+  { annotations: { [DRIVERS]: '{"efs.csi.aws.com":"i-1","ebs.csi.aws.com":"i-1"}' } },
+  { pod: apartFrom('db') },
+  { replicas: 2, pod: apartFrom('web') },
+  { replicas: 2, pod: apartFrom('db', 'rack') },
 ])('the plan does not warn where a node fits: %j', async (world) => {
   expect(await mindOf(world)).toBeUndefined();
 });
