@@ -50,6 +50,16 @@ describe('the Lease', () => {
     expect(bench.world.lease?.metadata.annotations).toEqual({});
   });
 
+  it.each([
+    [100, false],
+    [10_000, true],
+  ])('is named as what the run waits for, where it takes %i ms: %s', async (ms, isTold) => {
+    const bench = new Bench(one);
+    bench.world.leaseDelay = () => bench.clock.sleep(ms);
+    expect(await bench.run()).toMatchObject({ exit: 'done' });
+    expect(JSON.stringify(bench.host.notices).includes('still taking the Lease')).toBe(isTold);
+  });
+
   it('says its times in microseconds, as the API parses them', async () => {
     const bench = new Bench(halfway);
     await bench.run({ script: atTheGate });

@@ -43,6 +43,8 @@ export interface LeaseParts {
 
 /** A write that loses to another is tried anew on what is there by then, so often. */
 const ATTEMPTS = 4;
+/** Milliseconds after which a person is told what the run waits for. */
+const SLOW = 3_000;
 
 /**
  * The run's hold on the cluster: the one write of drctl that is no Change. `hold` is called in no more than three places,
@@ -69,7 +71,7 @@ export class ClusterLease {
   /** Takes the Lease, once; free afterwards. Throws `ClusterBusy`, a SendError or CannotSee. */
   async hold(): Promise<void> {
     if (this.#held || this.#without) return;
-    this.#holding ??= this.#take().finally(() => {
+    this.#holding ??= this.#toldIfSlow(this.#take()).finally(() => {
       this.#holding = undefined;
     });
     await this.#holding;
@@ -106,6 +108,15 @@ export class ClusterLease {
     const failed = await clearLease({ ...this.#parts, stopNow: new AbortController().signal });
     this.#held = undefined;
     if (failed !== undefined) this.#warn(notCleared(failed, this.#parts.contexts));
+  }
+
+  async #toldIfSlow(taking: Promise<void>): Promise<void> {
+    const ended = new AbortController();
+    const told = this.#parts.clock.sleep(SLOW, ended.signal).then(() => {
+      if (!ended.signal.aborted)
+        this.#warn('still taking the Lease drctl in kube-system. No step can write until then');
+    });
+    await Promise.all([taking.finally(() => ended.abort()), told]);
   }
 
   async #take(): Promise<void> {

@@ -53,6 +53,8 @@ export class ToyWorld {
   lease: KubeObject | undefined;
   /** What a test makes of a write of the Lease. */
   leaseFault: () => undefined | 'before' | 'after' | SendError = () => undefined;
+  /** A write of the Lease waits for this. */
+  leaseDelay: () => Promise<void> | undefined = () => undefined;
   /** How often it was written. */
   leaseWrites = 0;
   /** Whether the caller may have Leases at all. */
@@ -168,6 +170,7 @@ export class ToyWorld {
   /** As an API server does: made once, and patched only as it was read. */
   async #writeLease(write: KubeWrite, grant: Grant): Promise<KubeObject> {
     await grant.check();
+    await this.leaseDelay();
     const fault = this.leaseFault();
     if (fault instanceof Error) throw fault;
     if (fault === 'before') throw new ToySendError('unreachable', 'unknown');
