@@ -358,7 +358,8 @@ function reactionOf({ thing, seen, isUnlisted, isRemote }: Managed, through: str
   // an object on a cluster that is not this target's: its volume cannot be looked at
   if (seen) return { thing, through };
   if (isUnlisted || mayTakeAlong(thing.object)) return { thing, through, data: 'unknown', may: true };
-  return { thing, through: isRemote ? `${through}. ${NOT_HERE}` : through, data: 'lost' };
+  const why = isRemote ? NOT_HERE : 'drctl does not find it. If it is gone, let Argo CD compare with auto-sync off';
+  return { thing, through: `${through}. ${why}`, data: 'lost' };
 }
 
 /** By itself, or by an operation that is asked for. Before 3.1 `enabled: false` is not known and the sync is on. */
