@@ -116,7 +116,7 @@ function ofNewVolume(own: OwnVolume, match: Match, known: Known): Age {
   const snapshot = known.snapshots.get(cloud?.snapshotId ?? '');
   if (snapshot) return ofSnapshot(snapshot, known);
   if (backup !== undefined) return { ...UNKNOWN, source: `backup ${backup}`, text: `is from backup ${backup}` };
-  const from = cloud?.snapshotId ?? made?.dataSource;
+  const from = cloud?.snapshotId ?? cloud?.clonedFrom ?? made?.dataSource;
   if (from !== undefined) return { ...UNKNOWN, source: from, text: `is from ${from}, whose time drctl cannot see` };
   // static volumes from Git all come back in this way, and say nothing against each other
   if (!cloud && usesOf(own, match).length > 0)

@@ -9,7 +9,7 @@ import {
   type Problem,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { isNewer, isYounger } from './new-volumes.ts';
+import { isClone, isNewer, isYounger } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { problemsOf } from './problems.ts';
 import { diskKeysOf } from './same-disk.ts';
@@ -91,6 +91,7 @@ function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: 
     (one) =>
       !chosen.includes(one) &&
       when.newClaims === 'replace' &&
+      (chosen.length > 0 || !isClone(one)) &&
       (isNewer(one, when) || (chosen.length > 0 && isYounger(one, when))) &&
       (chosen.length > 0 || !isFilled(one, live)),
   );

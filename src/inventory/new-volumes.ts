@@ -10,11 +10,17 @@ interface When {
 
 /**
  * Whether this is an empty volume, made after the incident start and from no snapshot for a claim that was created too early
- * (fact 4). Only EC2 knows when the volume was made. The PV object may be younger, because somebody created it again.
+ * (fact 4). Only EC2 knows when the volume was made. The PV object may be younger, because somebody created it again. A clone counts too, since
+ * its original may be empty. See `isClone`.
  */
 export function isNewer({ cloud }: Candidate, { impactAt }: When): boolean {
   if (!cloud || impactAt === undefined || cloud.snapshotId !== undefined) return false;
   return isMadeAfter(cloud.createTime, impactAt);
+}
+
+/** A clone may have any data. So drctl neither takes a new one nor gives it up, unless a person has chosen. */
+export function isClone({ cloud }: Candidate): boolean {
+  return cloud?.clonedFrom !== undefined;
 }
 
 /**
@@ -87,10 +93,7 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
   const picked = pickedProblem(own, live, question) ?? unseen;
   if (picked) return [picked];
   const restore = live?.volumeName === pv.name ? live.restoredBy : undefined;
-  const verdict =
-    restore === undefined
-      ? 'not the volume with the data; if it is right after all'
-      : `it has old data only if restore ${restore} of Velero has filled it. If that is so`;
+  const verdict = newVerdict(own, restore);
   if (isNew)
     return [
       {
@@ -99,6 +102,13 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
       },
     ];
   return [];
+}
+
+function newVerdict({ cloud }: OwnVolume, restore: string | undefined): string {
+  if (cloud?.clonedFrom !== undefined) return `it is a clone of ${cloud.clonedFrom}. If that had the data`;
+  return restore === undefined
+    ? 'not the volume with the data; if it is right after all'
+    : `it has old data only if restore ${restore} of Velero has filled it. If that is so`;
 }
 
 /** Unless the manifests say that it was on this very volume. */

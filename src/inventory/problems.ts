@@ -10,7 +10,7 @@ import {
   type Problem,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { newClaimProblems, isNewer } from './new-volumes.ts';
+import { isClone, newClaimProblems, isNewer } from './new-volumes.ts';
 import { laterUseProblems, otherDiskProblems, otherFormatProblems } from './other-disk.ts';
 import { folderDoubt } from './node-folders.ts';
 import { attachmentProblems, zoneProblems } from './placement.ts';
@@ -69,7 +69,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   const hintOf = (): string => {
     if (impactAt === undefined)
       return ', or when the disaster began (--incident-start): what was made since is not its own';
-    const since = candidates.filter((one) => isNewer(one, { impactAt })).length;
+    const since = candidates.filter((one) => isNewer(one, { impactAt }) && !isClone(one)).length;
     return mode === 'replace' || since === 0
       ? ''
       : `; ${since} made after the incident start: "newClaims: replace" in the step sets those aside`;

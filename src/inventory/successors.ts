@@ -1,6 +1,7 @@
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import { isLooseCopy } from './copies.ts';
 import { ownerOf } from './match.ts';
+import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /** To encrypt a disk, people copy its snapshot. Few copy it more often than this. */
 const COPIES = 3;
@@ -9,6 +10,17 @@ export interface LooseCopy {
   readonly copy: CloudVolume;
   /** The snapshots through which the data came to it, the last one first. Where one of them was deleted, the way ends. */
   readonly way: readonly CloudSnapshot[];
+  /** The ids of the disks from which the data came to it. */
+  readonly originals: readonly string[];
+}
+
+/** A tool that replaces a disk may note the old one on the new one, as Cloud Custodian does in `maid-origin-volume`. */
+const ORIGIN_TAG = /origin|source|from|cop(?:y|ied)|clone/i;
+
+/** The disks of which this one is a copy, by the word of the cloud or of its own tags. */
+function namedOriginals({ clonedFrom, tags }: CloudVolume): string[] {
+  const tagged = Object.entries(tags).flatMap(([key, value]) => (ORIGIN_TAG.test(key) ? value : []));
+  return [clonedFrom, ...tagged].flatMap((one) => ec2VolumeIdOf(one) ?? []);
 }
 
 /** Those among the free disks of the account, the oldest first. */
@@ -17,7 +29,7 @@ export async function looseCopies(
   cloud: CloudReader,
   since: string | undefined,
 ): Promise<LooseCopy[]> {
-  const loose = free.filter((one) => one.snapshotId !== undefined && isLooseCopy(one, since));
+  const loose = free.filter((one) => isLooseCopy(one, since));
   const snapshots = await withOriginals(
     loose.flatMap(({ snapshotId }) => snapshotId ?? []),
     cloud,
@@ -25,7 +37,7 @@ export async function looseCopies(
   const copies = new Map(loose.map((one) => [one.id, one]));
   return loose
     .toSorted((a, b) => a.createTime.localeCompare(b.createTime))
-    .map((copy) => ({ copy, way: wayFrom(copy, snapshots, copies) }));
+    .map((copy) => traced(copy, snapshots, copies));
 }
 
 /** By the id of a disk: the copies of it that may have taken its place before the disaster, the newest first. */
@@ -37,8 +49,8 @@ export async function successorsOf(
   const [byId, byOwner] = [Map.groupBy(disks, ({ id }) => id), Map.groupBy(disks, ownerOf)];
   const found = new Map<string, string[]>();
   const free = disks.length === 0 ? [] : await cloud.volumes({ isFree: true });
-  for (const { copy, way } of await looseCopies(free, cloud, since)) {
-    const direct = way.flatMap(({ volumeId }) => byId.get(volumeId) ?? []);
+  for (const { copy, way, originals } of await looseCopies(free, cloud, since)) {
+    const direct = originals.flatMap((id) => byId.get(id) ?? []);
     const tagged = way.flatMap((one) =>
       ownerOf(one) === undefined ? [] : (byOwner.get(ownerOf(one)) ?? []).filter((disk) => mayBeOf(one, disk)),
     );
@@ -59,18 +71,24 @@ async function withOriginals(ids: readonly string[], cloud: CloudReader): Promis
   return all;
 }
 
-/** The snapshots through which the data came to a copy, also over earlier copies. */
-function wayFrom(
+/** Follows the data of a copy back, also over earlier copies. */
+function traced(
   copy: CloudVolume,
   snapshots: ReadonlyMap<string, CloudSnapshot>,
   copies: ReadonlyMap<string, CloudVolume>,
-): CloudSnapshot[] {
-  const way = new Set<CloudSnapshot>();
-  for (let at = snapshots.get(copy.snapshotId ?? ''); at && !way.has(at);) {
-    way.add(at);
-    at = snapshots.get(at.copiedFrom ?? copies.get(at.volumeId)?.snapshotId ?? '');
+): LooseCopy {
+  const ids = new Set<string | undefined>([copy.id]);
+  for (const id of ids) {
+    const [disk, snapshot] = [copies.get(id ?? ''), snapshots.get(id ?? '')];
+    const before = disk ? [disk.snapshotId, ...namedOriginals(disk)] : [snapshot?.copiedFrom, snapshot?.volumeId];
+    for (const one of before) ids.add(one);
   }
-  return [...way];
+  const earlier = [...ids].slice(1);
+  return {
+    copy,
+    way: earlier.flatMap((id) => snapshots.get(id ?? '') ?? []),
+    originals: earlier.flatMap((id) => ec2VolumeIdOf(id) ?? []),
+  };
 }
 
 /** The snapshot has the tags of the disk's claim. One that is older than the disk, or of another cluster, has other data. */

@@ -36,6 +36,8 @@ export interface CloudVolume extends Noted {
   readonly encrypted?: boolean;
   readonly createTime: string;
   readonly snapshotId?: string;
+  /** The id of the disk of which the cloud has made it as a clone, without a snapshot (fact 84). */
+  readonly clonedFrom?: string;
   readonly attachments: readonly { readonly instance: string; readonly state: string; readonly device?: string }[];
 }
 

@@ -201,7 +201,12 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}. Nothing says that this is a snapshot of this claim. Look into it. If it is right: --choose ${name}=${id}`;
     return { state: 'unseen', text, look: `aws ec2 describe-snapshots --snapshot-ids ${disk.snapshotId ?? ''}` };
   }
-  if (isCopy || isFilled(claim, at.files, disk.createTime)) return restoredFinding(claim, at);
+  if (disk.clonedFrom !== undefined && !at.chosen.has(name)) {
+    const text = `Claim ${name} is on volume ${id}, a clone of ${disk.clonedFrom} made at ${disk.createTime}. If that had its data: --choose ${name}=${id}`;
+    return { state: 'unseen', text, look };
+  }
+  if (isCopy || disk.clonedFrom !== undefined || isFilled(claim, at.files, disk.createTime))
+    return restoredFinding(claim, at);
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   if (at.since === undefined) return withoutTime(claim, id, disk.createTime, at);
   const own = at.waiting.get(claim.name);

@@ -109,7 +109,7 @@ function withoutRestored(all: readonly Holder[]): Holder[] {
 /** Made since the disaster: empty, or by this step. */
 function isOfRecovery(disk: CloudVolume, situation: Situation): boolean {
   const isSince = isMadeAfter(disk.createTime, situation.impactAt);
-  return isSince && (disk.snapshotId === undefined || isOwnCopy(disk, situation));
+  return isSince && ((disk.snapshotId ?? disk.clonedFrom) === undefined || isOwnCopy(disk, situation));
 }
 
 function isSaid({ by }: Pair): boolean {
@@ -175,12 +175,11 @@ function unfoundOf(volume: string | undefined, all: readonly Holder[]): string |
 function copiesOf(pairs: readonly Pair[], { snapshots }: Sources, loose: readonly LooseCopy[]): Pair[] {
   const byDisk = Map.groupBy(pairs, ({ id }) => id);
   const bySnapshot = new Map(snapshots.map(({ snapshot }) => [snapshot.id, ownerOf(snapshot)]));
-  return loose.flatMap(({ copy, way }) =>
-    way
-      .flatMap(({ id, volumeId }) =>
-        [bySnapshot.get(id) ?? [], (byDisk.get(volumeId) ?? []).map(({ of }) => of)].flat(),
-      )
-      .map((of) => ({ by: 'copy' as const, id: copy.id, of })),
+  return loose.flatMap(({ copy, way, originals }) =>
+    [
+      ...way.flatMap(({ id }) => bySnapshot.get(id) ?? []),
+      ...originals.flatMap((id) => byDisk.get(id) ?? []).map(({ of }) => of),
+    ].map((of) => ({ by: 'copy' as const, id: copy.id, of })),
   );
 }
 

@@ -8,7 +8,7 @@ import { isRestoredByStep } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
-import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
+import { isClone, isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { lastBound } from '../../inventory/saved-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
@@ -335,6 +335,7 @@ function doubtOf(
     (live !== undefined &&
       (live.restoredBy ?? live.dataSource) !== undefined &&
       !isRestoredByStep(live) &&
+      !isClone(disk) &&
       isNewer(disk, situation));
   const isUnclear = !disk.pv && survey.cloud?.unclear?.includes(disk.cloud.id) === true;
   const byTagsAlone = !disk.pv && !isRestored(disk.cloud, situation);

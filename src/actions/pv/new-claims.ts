@@ -1,7 +1,7 @@
 import type { ExpectedClaim, OwnVolume, Problem } from '../../inventory/candidate.ts';
 import { isFolder } from '../../inventory/volume-handle.ts';
 import type { Match } from '../../inventory/match.ts';
-import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
+import { isClone, isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
 import {
   belongsTo,
@@ -251,7 +251,7 @@ export function chosenNewText(
   situation: Situation,
 ): string | undefined {
   const [first, ...others] = matches.filter(
-    ({ claim, own }) => claim.chosen !== undefined && own && isNewer(own, situation),
+    ({ claim, own }) => claim.chosen !== undefined && own && isNewer(own, situation) && !isClone(own),
   );
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   return (

@@ -1,6 +1,6 @@
 import type { Candidate, OwnVolume } from '../../inventory/candidate.ts';
 import type { ClaimFacts } from '../../inventory/claim.ts';
-import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
+import { isClone, isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -57,6 +57,7 @@ function doubtOf(live: ClaimFacts, on: Candidate | undefined, { cloud }: Survey,
       : `it names ${live.volumeName}, but no PersistentVolume of that name is there for it: nothing proves what would be given up`;
   const id = on.cloud?.id ?? on.pv.handle ?? 'no EC2 volume';
   if (!on.cloud) return `cannot see when the volume of ${on.pv.name} was made: EC2 does not show ${id}`;
+  if (isClone(on)) return `${on.cloud.id} is a clone of another volume, and may have data`;
   if (!isNewer(on, { impactAt }))
     return `it is on ${on.pv.name} (${id}), made at ${on.cloud.createTime}, before the incident start that was given, ${impactAt}: either it has the data, or the disaster began earlier`;
   if (on.pv.claim?.uid !== live.uid)

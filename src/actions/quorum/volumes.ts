@@ -57,6 +57,8 @@ export function memberVolume(name: string, facts: Facts, situation: Situation): 
   const evidence = digestOf({ volume: cloud.id });
   const guard: Guard = { name: 'empty', object: `${namespace}/${name}`, evidence, overridable: true };
   if (isOverridden(guard, situation)) return seen;
+  if (cloud.clonedFrom !== undefined)
+    return { ...seen, guard, problem: `${name} is on ${cloud.id}, a new clone of ${cloud.clonedFrom}: look into it` };
   const verdict =
     restoredBy === undefined
       ? 'it is empty, unless somebody has put the data in'

@@ -156,6 +156,7 @@ function volumeOf(one: Volume): CloudVolume {
     ...(one.VolumeType !== undefined && { type: one.VolumeType }),
     ...(one.Encrypted !== undefined && { encrypted: one.Encrypted }),
     ...(one.SnapshotId !== undefined && one.SnapshotId !== '' && { snapshotId: one.SnapshotId }),
+    ...(one.SourceVolumeId && { clonedFrom: one.SourceVolumeId }),
   };
 }
 
