@@ -36,7 +36,7 @@ export function writtenBackOf(pv: KubeObject, by = deployerOf(pv)): WrittenBack 
 
 /** For somebody who is about to take its claim from a volume; `by` as `writtenBackOf` names it. */
 export function writtenBackWarning(by: string, volume: string): string {
-  return `"${by}" has deployed PersistentVolume ${volume}, and can set its policy back to Delete. Then its disk goes. First write persistentVolumeReclaimPolicy: Retain into its manifest`;
+  return `"${by}" has deployed PersistentVolume ${volume}, and can set its policy back to Delete or Recycle. Then its data goes. First write persistentVolumeReclaimPolicy: Retain into its manifest, and apply that`;
 }
 
 /** Argo CD and Flux write back by themselves. Helm and kubectl wait for a person. */

@@ -18,6 +18,18 @@ export function unseenText(found: readonly { readonly bare: Bare }[]): string | 
   return `nobody has looked whether ${counted(unseen.length, 'disk')} that only the manifests name ${unseen.length === 1 ? 'is' : 'are'} there${also}`;
 }
 
+/** pv/rebuild writes policy Retain. A manifest that is no dump will be applied again, and then sets its own. */
+export function otherPolicyText(found: readonly { readonly bare: Bare }[]): string | undefined {
+  const [first, ...more] = found.flatMap(({ bare: { dump } }) => {
+    const policy = textAt(dump, 'spec', 'persistentVolumeReclaimPolicy') ?? 'Retain';
+    const isWritten = dump && !dump.metadata.creationTimestamp && !textAt(dump, 'status', 'phase');
+    return isWritten && policy !== 'Retain' ? { name: dump.metadata.name, policy } : [];
+  });
+  if (!first) return undefined;
+  const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more volume')})`;
+  return `${first.name} gets policy Retain, but the next apply of its manifest sets ${first.policy}. Write persistentVolumeReclaimPolicy: Retain there${others}`;
+}
+
 /** EKS Auto Mode has a driver of its own. Its nodes cannot attach a volume that names the usual one, nor the other way round. */
 export function otherDriverText(
   found: readonly { readonly bare: Bare }[],

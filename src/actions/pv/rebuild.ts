@@ -22,7 +22,7 @@ import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { otherDriverText, unclaimedText, unseenText } from './dump-notes.ts';
+import { otherDriverText, otherPolicyText, unclaimedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
@@ -249,6 +249,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       moved,
       unclaimed,
       unseenText(found),
+      otherPolicyText(found),
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
       unplacedText(given.namespace, new Map(places), seen.manifests, seen.survey.nodes),

@@ -168,7 +168,7 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
   if (!isCloudless)
     return [
       snapshotsOf(namespace),
-      `if you know its disk, or a snapshot that has no tags: --choose ${namespace}/${name}=ID`,
+      `if you know its PersistentVolume, its disk, or a snapshot that has no tags: --choose ${namespace}/${name}=ID`,
       'if its disk is not of Amazon EBS, put a PersistentVolume for it among the manifests of namespace-deleted or cluster-lost',
     ];
   return [
