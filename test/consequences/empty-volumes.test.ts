@@ -22,6 +22,7 @@ test('a set that starts while the volumes of its members wait for them starts wi
   expect(after([released('data-db-0')], applying(set(1), true))).toEqual(EMPTY);
   expect(after([set(0), released('data-db-0')], scaling(set(0), 0, 1))).toEqual(EMPTY);
   expect(after([set(1), released('data-db-1')], scaling(set(1), 1, 2))).toEqual(EMPTY);
+  expect(after([set(1), released('data-db-1')], patching(set(1), { spec: { ordinals: { start: 1 } } }))).toEqual(EMPTY);
   expect(after([set(0), released('data-db-1')], scaling(set(0), 0, 1))).toEqual([]);
   expect(after([set(0), ...claimed('data-db-0', 'Retain')], scaling(set(0), 0, 1))).toEqual([]);
 });
@@ -195,6 +196,7 @@ test('so does whatever deploys by itself from now on: it was let go, taken back 
     [app({ enabled: false }), { spec: { syncPolicy: { automated: { enabled: true } } } }],
     [app({}), { spec: { syncPolicy: { automated: { selfHeal: true } } } }],
     [app({}), { operation: { sync: {} } }],
+    [app({}), { spec: { source: { path: 'other' } } }],
     [skipped, { metadata: skip(null) }],
     [skipped, { metadata: skip('false') }],
   ] as const)
@@ -208,6 +210,11 @@ test('so does whatever deploys by itself from now on: it was let go, taken back 
   const FLUX = ['Kustomization flux-system/apps: empties'];
   expect(after([...shop, flux(true)], patching(flux(true), { spec: { suspend: false } }))).toEqual(FLUX);
   expect(after([...shop, flux(true)], patching(flux(true), { spec: { suspend: null } }))).toEqual(FLUX);
+  for (const [one, spec] of [
+    [flux(false), { path: './other' }],
+    [flux(false, 'wiki'), { targetNamespace: 'shop' }],
+  ] as const)
+    expect(after([...shop, one], patching(one, { spec }))).toContain(FLUX[0]);
   expect(after([...shop, flux(true, 'wiki')], patching(flux(true, 'wiki'), { spec: { suspend: false } }))).toEqual([]);
 });
 

@@ -13,6 +13,7 @@ import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { onlyStops } from '../only-stops.ts';
+import { PLACE } from './argocd-applications.ts';
 import { isSkipped } from './argocd-comparison.ts';
 import { mayStart, startedBy } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
@@ -42,7 +43,11 @@ export function mayMakeClaims(change: Change): boolean {
     mayStart(change) ||
     (object.kind === 'Namespace' && before === null) ||
     (before === null && getsClaims(object.apiVersion ?? '', object.kind, after)) ||
-    (object.kind === 'StatefulSet' && (before === null || fieldOf(after, 'spec', 'replicas') !== undefined))
+    (object.kind === 'StatefulSet' &&
+      (before === null ||
+        ['replicas', 'ordinals'].some((one) =>
+          [before, after].some((state) => fieldOf(state, 'spec', one) !== undefined),
+        )))
   );
 }
 
@@ -92,7 +97,7 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
   const started = startedBy({ ...(was && { was }), is });
   if (DEPLOYERS.test(started))
     return byDeployers([...view.ofKind('argoproj.io', 'Application'), ...fluxIn(view)].filter(goesOn));
-  if (isKind(is, 'apps', 'StatefulSet')) return membersOf(is) > membersOf(was) ? newClaims(is, was) : undefined;
+  if (isKind(is, 'apps', 'StatefulSet')) return newClaims(is, was);
   if (groupOf(apiVersion) === 'velero.io' && kind === 'Restore') return was ? undefined : restoredClaims(is);
   if (isKind(is, '', 'Namespace'))
     return was
@@ -100,7 +105,9 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
       : byDeployers(view.ofKind('argoproj.io', 'Application').filter((one) => deploysInto(one, metadata.name)));
   if (isKind(is, 'argoproj.io', 'ApplicationSet')) return was ? undefined : byTemplate(is);
   if (isKind(is, 'argoproj.io', 'Application') || isFlux(is))
-    return reasonsToSync(is).some((one) => !was || !reasonsToSync(was).includes(one)) ? byDeployers([is]) : undefined;
+    return reasonsToSync(is).some((one) => !was || !reasonsToSync(was).includes(one) || placeOf(was) !== placeOf(is))
+      ? byDeployers([is])
+      : undefined;
   return !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
 }
 
@@ -184,6 +191,13 @@ function goesOn(one: Thing): boolean {
   return isAutomated(one) || fieldOf(one.object, 'operation', 'sync') !== undefined;
 }
 
+const FLUX_PLACE = ['sourceRef', 'path', 'targetNamespace', 'chart', 'chartRef', 'releaseName', 'values'];
+
+/** What an Application, a Kustomization or a HelmRelease deploys, and where. */
+function placeOf({ object }: Thing): string {
+  return JSON.stringify([...PLACE, ...FLUX_PLACE].map((field) => fieldOf(object, 'spec', field)));
+}
+
 /** Each new reason may make it deploy what is missing. Without `selfHeal`, Argo CD syncs each commit only once. */
 function reasonsToSync(one: Thing): string[] {
   if (isFlux(one)) return goesOn(one) ? ['automated'] : [];
@@ -207,12 +221,13 @@ function deploysInto(application: Thing, namespace: string): boolean {
 }
 
 /** Those of the members that it gets. */
-function newClaims(set: Thing, was: Thing | undefined): Made {
+function newClaims(set: Thing, was: Thing | undefined): Made | undefined {
   const { name, templates } = setFactsOf(set.object);
-  const made = new Set<string>();
-  for (const ordinal of ordinalsOf(set.object, membersOf(set)).slice(membersOf(was)))
-    for (const template of templates) made.add(`${set.object.metadata.namespace ?? ''}/${template}-${name}-${ordinal}`);
-  return { named: true, has: (claim) => made.has(claim) };
+  const had = new Set(was ? ordinalsOf(was.object, membersOf(was)) : []);
+  const added = ordinalsOf(set.object, membersOf(set)).filter((one) => !had.has(one));
+  const { namespace = '' } = set.object.metadata;
+  const made = new Set(added.flatMap((ordinal) => templates.map((one) => `${namespace}/${one}-${name}-${ordinal}`)));
+  return added.length === 0 ? undefined : { named: true, has: (claim) => made.has(claim) };
 }
 
 /** A restore that brings volumes back is about them; any other brings claims, or what makes them. */
