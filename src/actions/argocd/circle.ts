@@ -93,13 +93,13 @@ export function cutShort({ controller }: ArgoSurvey, situation: Situation): Plan
     effect: 'blocked',
     because: `a freeze was cut short, and has left ${name} stopped. So no Application syncs`,
     next: [
-      `resume that run, or run protect-data again: it switches the sync off, and starts the controller. ${BESIDE}`,
+      `resume that run if it is paused, or run protect-data again: it switches the sync off, and starts the controller. ${BESIDE}`,
       `or start it by hand. Then Argo CD syncs, and prunes, at once: kubectl scale -n ${namespace} ${kind.toLowerCase()}/${name} --replicas=${replicas}`,
     ],
   };
 }
 
-const BESIDE = `Beside a paused run: ${alongsideFlags()}`;
+const BESIDE = `Beside a paused run, add: ${alongsideFlags()}`;
 
 /** One that deploys only itself is no circle: one patch switches it off. */
 function isOwnAncestor(one: ApplicationFacts, all: readonly ApplicationFacts[]): boolean {

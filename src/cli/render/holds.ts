@@ -110,12 +110,13 @@ function stoppedFor(target: string, holds: readonly StandingHold[]): string {
 
 /** For the last screen of a run that has ended: what the target needs, and other runs keep stopped. */
 export function keptOffTexts({ holds, target }: StandingHolds, run: string): string[] {
-  const own = new Set(holds.filter((one) => one.own && one.run !== run && !one.acts).map(({ object }) => object));
+  const held = holds.filter((one) => one.own && one.run !== run && !one.acts);
+  const own = new Set(held.map(({ object }) => object));
+  // not every mark names its run
+  const by = held.every((one) => one.run !== undefined) ? 'other runs' : 'drctl';
   return own.size === 0
     ? []
-    : [
-        `By other runs: ${namesOf([...own], 'drctl status has')}. To see how to start them: drctl status --target ${target}`,
-      ];
+    : [`By ${by}: ${namesOf([...own], 'drctl status has')}. To see how to start them: drctl status --target ${target}`];
 }
 
 /** Two runs may hold one object. */

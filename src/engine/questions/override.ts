@@ -84,7 +84,7 @@ export function wordOn(guards: readonly Guard[]): JsonObject {
 /** What to type about a blocked step; the flags of `resume` with the run before them. */
 export function nextText({ next = [], guards = [] }: Pick<PlannedStep, 'next' | 'guards'>, run: string): string {
   const resume = `drctl resume ${shortRun(run)}`;
-  const lines = next.map((one) => `Next: ${one.replace(/(^|: )--/, `$1${resume} --`)}`);
+  const lines = next.map((one) => `Next: ${one.replace(/(^|: )--(?!alongside)/, `$1${resume} --`)}`);
   const never = guards.filter((one) => !one.overridable).map(guardLabel);
   if (never.length > 0) lines.push(`--override cannot pass this check: ${never.join(', ')}.`);
   // the flags of all answers in one line would be pasted, and say all of them
