@@ -17,7 +17,7 @@ export class Drain {
     if (this.#reason === undefined || gravity(reason) > gravity(this.#reason)) this.#reason = reason;
     if (waitingFor !== undefined) this.#waitingFor.add(waitingFor);
     this.#rest.abort();
-    this.#mustStop ||= !PATIENT.has(reason.is) && reason.isOfCloud !== true;
+    this.#mustStop ||= !PATIENT.has(reason.is) && reason.isTimeout !== true;
     this.#abortUnlessProtecting();
   }
 
@@ -90,8 +90,8 @@ export interface DrainReason {
     | 'driven'
     | 'failed';
   readonly because: string;
-  /** Only the cloud has failed. So protection in the cluster goes on. */
-  readonly isOfCloud?: boolean;
+  /** A server has failed one step until its timeout. Other protection may still work, so it goes on. */
+  readonly isTimeout?: boolean;
 }
 
 /** What somebody said, or a fence, stops protection as well. */

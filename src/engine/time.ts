@@ -8,6 +8,17 @@ export function pauseAfter(attempt: number): number {
   return Math.min(2_000, 50 * 1.6 ** Math.min(attempt, 12));
 }
 
+/** Waits for the work. Calls `ifSlow` once, if it has not ended after `ms`. */
+export async function noticeSlow<T>(work: Promise<T>, ms: number, clock: Clock, ifSlow: () => void): Promise<T> {
+  const ended = new AbortController();
+  const watch = async (): Promise<void> => {
+    await clock.sleep(ms, ended.signal);
+    if (!ended.signal.aborted) ifSlow();
+  };
+  const [result] = await Promise.all([work.finally(() => ended.abort()), watch()]);
+  return result;
+}
+
 /** Milliseconds in which people were asked, so far. */
 interface AskedFor {
   readonly askedFor: number;

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { foldRun } from '../../src/journal/fold.ts';
 import type { RunStore } from '../../src/ports/run-store.ts';
 import { Bench, boxCheck, type PhaseLike, runbookOf } from './world/bench.ts';
@@ -146,4 +146,52 @@ test('protection before a blocked step ends at the phase that --until names', as
   bench.world.set('wall', {});
   await bench.run({ until: 'first', script: ({ kind }) => (kind === 'confirm' ? 'yes' : 'pause') });
   expect([...bench.world.boxes.keys()].toSorted()).toEqual(['a', 'wall']);
+});
+
+describe('protection that is held up', () => {
+  const keep = (box: string) => ({ uses: 'toy/keep', with: { boxes: { [box]: 'on' } } });
+  const made = ({ world }: Bench) => ['c', 'd', 'e'].filter((name) => world.boxes.has(name));
+  const after = { c: keep('c'), d: {}, e: keep('e') };
+
+  test.each<[string, PhaseLike]>([
+    ['step', { a: keep('b7'), ...after }],
+    [
+      'key',
+      { a: { uses: 'toy/keep', forEach: '["b7", "c"]', with: { also: '${{ each.key }}' } }, d: {}, e: keep('e') },
+    ],
+  ])('by a server lets the next %s begin long before its timeout, and the end names what is left', async (_, first) => {
+    const bench = new Bench(runbookOf({ first }));
+    let meanwhile: string[] = [];
+    bench.world.fault = (request) => {
+      if (bench.clock.monotonic() < 60_000) meanwhile = made(bench);
+      return / b7( |$)/.test(request) ? new ToySendError('throttled') : undefined;
+    };
+    const { exit, because } = await bench.run();
+    expect([exit, meanwhile, made(bench)]).toEqual(['paused', ['c'], ['c']]);
+    expect(because).toContain('Not finished: "a", "e".');
+    bench.world.fault = () => undefined;
+    expect(await bench.resume()).toMatchObject({ exit: 'done' });
+  });
+
+  test.each([
+    [1_000, {}, []],
+    [20_000, {}, ['c']],
+    [20_000, { when: 'size(steps.a.outputs) == 0' }, []],
+  ])('by a question for %i ms lets the next step %j do %j', async (ms, more, expected) => {
+    const a = { ...keep('a'), verify: [boxCheck('false')] };
+    const bench = new Bench(runbookOf({ first: { a, ...after, c: { ...after.c, ...more } } }));
+    const result = await bench.run({
+      script: async ({ kind }) => (kind === 'trouble' ? bench.clock.sleep(ms).then(() => 'pause') : 'yes'),
+    });
+    expect([result.exit, made(bench)]).toEqual(['paused', expected]);
+  });
+
+  test('is not overtaken while a person thinks about its gate', async () => {
+    const a = { ...keep('a'), gate: { confirm: true, at: 'before' } } as const;
+    const bench = new Bench(runbookOf({ first: { a, ...after } }));
+    await bench.run({
+      script: async ({ step }) => (step === 'a' ? bench.clock.sleep(20_000).then(() => 'no') : 'yes'),
+    });
+    expect(made(bench)).toEqual([]);
+  });
 });

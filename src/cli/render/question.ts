@@ -98,6 +98,11 @@ const THEN_LEADS: Partial<Record<Question['kind'], string>> = {
   choice: 'Once your choice is final, without',
 };
 
+function thenLead({ kind, card }: Question): string {
+  if (card?.protects) return 'Protection may go on meanwhile. The rest waits for this step. As a rule without';
+  return THEN_LEADS[kind] ?? 'Unless you pause, without';
+}
+
 function answerLines(question: Question, { width, now, noMeans }: QuestionLook): string[] {
   const { card, choices } = question;
   const isPlain = choices.every(({ value, reason }) => (value === 'yes' || value === 'no') && reason !== true);
@@ -117,7 +122,7 @@ function answerLines(question: Question, { width, now, noMeans }: QuestionLook):
     return [
       ...section('CHANGES', question.kind === 'moved' || question.kind === 'hold' ? doesTexts(card) : [], width),
       ...words,
-      ...section('THEN', thenTexts(card?.follows, THEN_LEADS[question.kind] ?? 'Unless you pause, without'), width),
+      ...section('THEN', thenTexts(card?.follows, thenLead(question)), width),
       ...backup,
       ...decideBy,
     ];

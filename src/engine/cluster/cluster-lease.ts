@@ -7,6 +7,7 @@ import { isSendError, type Door, type SendError } from '../../ports/door.ts';
 import type { Host } from '../../ports/host.ts';
 import type { KubeObject, KubeWrite, ReadWorld } from '../../ports/read-world.ts';
 import type { Driver, RunStore } from '../../ports/run-store.ts';
+import { noticeSlow } from '../time.ts';
 import type { IdentityGuard } from './identity.ts';
 import {
   clearingWrite,
@@ -71,7 +72,8 @@ export class ClusterLease {
   /** Takes the Lease, once; free afterwards. Throws `ClusterBusy`, a SendError or CannotSee. */
   async hold(): Promise<void> {
     if (this.#held || this.#without) return;
-    this.#holding ??= this.#toldIfSlow(this.#take()).finally(() => {
+    const tell = (): void => this.#warn('still taking the Lease drctl in kube-system. No step can write until then');
+    this.#holding ??= noticeSlow(this.#take(), SLOW, this.#parts.clock, tell).finally(() => {
       this.#holding = undefined;
     });
     await this.#holding;
@@ -108,15 +110,6 @@ export class ClusterLease {
     const failed = await clearLease({ ...this.#parts, stopNow: new AbortController().signal });
     this.#held = undefined;
     if (failed !== undefined) this.#warn(notCleared(failed, this.#parts.contexts));
-  }
-
-  async #toldIfSlow(taking: Promise<void>): Promise<void> {
-    const ended = new AbortController();
-    const told = this.#parts.clock.sleep(SLOW, ended.signal).then(() => {
-      if (!ended.signal.aborted)
-        this.#warn('still taking the Lease drctl in kube-system. No step can write until then');
-    });
-    await Promise.all([taking.finally(() => ended.abort()), told]);
   }
 
   async #take(): Promise<void> {

@@ -21,7 +21,7 @@ export interface Ask {
   /** Where it is about no planned step, or about more than one. */
   readonly card?: Card;
   /** What the card of the planned step says otherwise. */
-  readonly notes?: Partial<Pick<Card, 'details' | 'whenNo' | 'reversible'>>;
+  readonly notes?: Partial<Pick<Card, 'protects' | 'details' | 'whenNo' | 'reversible'>>;
   readonly typed?: string;
   readonly points?: readonly string[];
   readonly unforeseen?: boolean;

@@ -39,6 +39,7 @@ import { Recorder } from '../performing/recorder.ts';
 import { stillProtected } from './regressed.ts';
 import { withUnprotected } from './unprotected.ts';
 import { type Told, toldOf } from '../../model/told.ts';
+import { HeldUp } from '../steps/held-up.ts';
 
 /** Everything that one drive of a run is given from outside. */
 export interface DriveRequest extends Told {
@@ -137,6 +138,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     drain,
     holds,
     due: new DueTasks(),
+    heldUp: new HeldUp(clock),
     identity,
     lease: new ClusterLease({
       run: recorder.run,

@@ -3,7 +3,7 @@ import { isDrctlError } from '../../model/errors.ts';
 import { hasEnded } from '../../journal/fold.ts';
 import { isSendError } from '../../ports/door.ts';
 import type { RunContext } from '../steps/run-context.ts';
-import { instancesOf } from '../planning/environment.ts';
+import { type Instance, instancesOf } from '../planning/environment.ts';
 import { actionOf, isProtecting, isProtection } from '../planning/look.ts';
 import { inOrderOfNeeds } from '../planning/plan.ts';
 import { runStep } from '../steps/step.ts';
@@ -12,11 +12,9 @@ import { findRegressed, isOutdated } from './regressed.ts';
 /** Runs every phase as soon as those it needs have ended; phases that can start together run side by side. */
 export async function runLanes(phases: readonly Phase[], context: RunContext): Promise<boolean> {
   context.due.expect(phases);
-  const results = await Promise.allSettled(startLanes(phases, (phase, needs) => runLane(phase, needs, context)));
-  const late = await Promise.allSettled([context.due.rest(context.drain.signal, () => context.asker.refresh())]);
-  const all = [...results, ...late];
-  throwWorst(all);
-  return all.every((result) => result.status === 'fulfilled' && result.value);
+  const lanes = startLanes(phases, (phase, needs) => runLane(phase, needs, context));
+  await Promise.allSettled(lanes);
+  return allEnded([...lanes, context.due.rest(context.drain.signal, () => context.asker.refresh())]);
 }
 
 /** Calls `run` for each phase at once, with what it has returned for the phases that this one needs. */
@@ -33,7 +31,7 @@ export function startLanes(
 }
 
 /** Throws the first error. One that says that another process has the run comes first, because it may have caused the others. */
-export function throwWorst(results: readonly PromiseSettledResult<unknown>[]): void {
+function throwWorst(results: readonly PromiseSettledResult<unknown>[]): void {
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
   if (errors.length > 0) throw errors.find(isFence) ?? errors[0];
 }
@@ -56,26 +54,47 @@ async function runLane(phase: Phase, needs: readonly Promise<boolean>[], context
 }
 
 async function runSteps(phase: Phase, protectedSoFar: () => void, context: RunContext): Promise<boolean> {
-  let isWhole = true;
-  for (const step of phase.steps) {
-    const isShielded = onlyProtects(step, context);
-    if (!isShielded) protectedSoFar();
-    // a volume that could not be kept needs its snapshot most: only protection goes on after protection that stopped
-    if (context.drain.signalFor(isShielded).aborted || (!isWhole && !isShielded)) return false;
-    if (
-      !(await stopAllOnError(
-        context.due.before(step, context.drain.signal, () => context.asker.refresh()),
-        context,
-      ))
-    )
-      return false;
-    const run = (): Promise<boolean> => stopAllOnError(runInstances(step, isShielded, context), context);
-    if (step.dueBefore !== undefined) context.due.start(step, run);
-    else if (!(await run())) isWhole = false;
-    if (!isWhole && !isShielded) return false;
-  }
+  const begun: Promise<boolean>[] = [];
+  const beginning = stopAllOnError(beginSteps(phase, begun, protectedSoFar, context), context);
+  await Promise.allSettled([beginning]);
+  const isWhole = await allEnded([beginning, ...begun]);
   if (isWhole) context.host.tell({ code: 'phase.ended', level: 'info', data: { phase: phase.id } });
   return isWhole;
+}
+
+/** Adds the work of each step to `begun`. False: not all steps have begun. */
+async function beginSteps(
+  phase: Phase,
+  begun: Promise<boolean>[],
+  protectedSoFar: () => void,
+  context: RunContext,
+): Promise<boolean> {
+  for (const step of phase.steps) {
+    if (readsSteps(step)) await allEnded(begun);
+    // a volume that could not be kept needs its snapshot most: only protection goes on after protection that is held up, or has stopped
+    const isShielded = onlyProtects(step, context);
+    if (!isShielded && !(await allEnded(begun))) return false;
+    if (!isShielded) protectedSoFar();
+    if (context.drain.signalFor(isShielded).aborted) return false;
+    if (!(await context.due.before(step, context.drain.signal, () => context.asker.refresh()))) return false;
+    const run = (): Promise<boolean> => stopAllOnError(runInstances(step, context), context);
+    if (step.dueBefore !== undefined) context.due.start(step, run);
+    else if (isShielded) await beginProtection(step, begun, context);
+    else if (!(await run())) return false;
+  }
+  return true;
+}
+
+/** Waits for all, also where one throws. False: one has stopped. */
+export async function allEnded(work: readonly Promise<boolean>[]): Promise<boolean> {
+  const results = await Promise.allSettled(work);
+  throwWorst(results);
+  return results.every((result) => result.status === 'fulfilled' && result.value);
+}
+
+/** Whether one of its expressions may name the outputs of another step. */
+function readsSteps(step: Step): boolean {
+  return /\bsteps[.[]/.test(JSON.stringify(step));
 }
 
 function onlyProtects(step: Step, { environment, planning, recorder }: RunContext): boolean {
@@ -96,8 +115,49 @@ export async function stopAllOnError(work: Promise<boolean>, context: Pick<RunCo
   }
 }
 
-/** The step itself, or each of its `forEach` keys in order; the keys are fixed when it starts. */
-async function runInstances(step: Step, isShielded: boolean, context: RunContext): Promise<boolean> {
+/** The step itself, or each of its `forEach` keys in order. */
+async function runInstances(step: Step, context: RunContext): Promise<boolean> {
+  const instances = await fixInstances(step, context);
+  if (!instances) return false;
+  for (const instance of instances) if (!(await runInstance(instance, context))) return false;
+  return endKeys(step, instances.length, context);
+}
+
+/** Like `runInstances`, but trouble in one namespace keeps no other one from its protection. */
+async function beginProtection(step: Step, begun: Promise<boolean>[], context: RunContext): Promise<void> {
+  const instances = (await fixInstances(step, context)) ?? [];
+  const keys = await beginInTurn(instances, runInstance, context);
+  const end = async (): Promise<boolean> => (await allEnded(keys)) && endKeys(step, keys.length, context);
+  const work = stopAllOnError(end(), context);
+  // its error is thrown when the lane ends
+  work.catch(() => undefined);
+  begun.push(work);
+}
+
+/** Begins each protecting step when the one before it has ended, or is held up. The caller must await the work with `allEnded`. */
+export async function beginInTurn(
+  instances: readonly Instance[],
+  run: (instance: Instance, context: RunContext) => Promise<boolean>,
+  context: RunContext,
+): Promise<Promise<boolean>[]> {
+  const begun: Promise<boolean>[] = [];
+  for (const instance of instances) {
+    if (readsSteps(instance.step)) await Promise.allSettled(begun);
+    const work = stopAllOnError(run(instance, context), context);
+    begun.push(work);
+    await context.heldUp.orEnded(instance.id, work);
+  }
+  return begun;
+}
+
+async function runInstance(instance: Instance, context: RunContext): Promise<boolean> {
+  if (context.drain.active) return false;
+  if (isOutdated(instance, context)) await findRegressed(context, [instance]);
+  return (await runStep(instance, context)) !== 'stopped';
+}
+
+/** The keys of a `forEach` are fixed when its step starts. Undefined: the run drains. */
+async function fixInstances(step: Step, context: RunContext): Promise<readonly Instance[] | undefined> {
   const parent = context.recorder.state.steps[step.id];
   const instances = instancesOf(step, context.environment(), context.planning.expressions, parent?.keys);
   if ('waitsFor' in instances) {
@@ -105,7 +165,7 @@ async function runInstances(step: Step, isShielded: boolean, context: RunContext
       { is: 'failed', because: `${step.id} needs outputs of ${instances.waitsFor.join(', ')}, which did not end` },
       step.id,
     );
-    return false;
+    return undefined;
   }
   if (step.forEach !== undefined && !parent?.keys)
     await context.recorder.record({
@@ -114,20 +174,11 @@ async function runInstances(step: Step, isShielded: boolean, context: RunContext
       when: true,
       keys: instances.map((one) => one.each?.key ?? ''),
     });
-  let isWhole = true;
-  for (const instance of instances) {
-    if (isOutdated(instance, context)) await findRegressed(context, [instance]);
-    if ((await runStep(instance, context)) === 'stopped') isWhole = false;
-    // trouble in one namespace keeps no other one from its protection
-    if (!isWhole && (!isShielded || context.drain.active)) break;
-  }
-  if (!isWhole) return false;
-  if (step.forEach !== undefined && !hasEnded(context.recorder.state.steps[step.id]))
-    await context.recorder.record({
-      type: 'step.ended',
-      step: step.id,
-      end: 'done',
-      because: `${instances.length} keys`,
-    });
+  return instances;
+}
+
+async function endKeys(step: Step, count: number, { recorder }: RunContext): Promise<true> {
+  if (step.forEach !== undefined && !hasEnded(recorder.state.steps[step.id]))
+    await recorder.record({ type: 'step.ended', step: step.id, end: 'done', because: `${count} keys` });
   return true;
 }

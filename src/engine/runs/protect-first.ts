@@ -14,7 +14,7 @@ import { missingPermissions } from '../planning/preflight.ts';
 import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
 import { runStep } from '../steps/step.ts';
-import { startLanes, stopAllOnError, throwWorst } from './lanes.ts';
+import { allEnded, beginInTurn, startLanes, stopAllOnError } from './lanes.ts';
 import { outOfTurnText } from './out-of-turn.ts';
 import { NOT_PROTECTED } from './unprotected.ts';
 
@@ -87,23 +87,20 @@ export async function protect(steps: readonly PlannedStep[], plan: Plan, context
   const because = outOfTurnText(due, plan, context.runbook);
   if (because !== undefined) context.host.tell({ code: 'warning', level: 'warning', data: { because } });
   const isOver = context.drain.protecting();
-  let isWhole = true;
   const run = async (some: readonly PlannedStep[]): Promise<boolean> => {
-    for (const instance of some.flatMap((step) => instanceOf(step.id, context)))
-      if ((await runStep(instance, context)) === 'stopped') isWhole = false;
-    return true;
+    const instances = some.flatMap((step) => instanceOf(step.id, context));
+    return allEnded(await beginInTurn(instances, async (one) => (await runStep(one, context)) !== 'stopped', context));
   };
   try {
     const lanes = startLanes(context.runbook.phases, async ({ id }, needs) => {
       await Promise.all(needs);
       return stopAllOnError(run(steps.filter((step) => step.phase === id && !isWaiting(step))), context);
     });
-    throwWorst(await Promise.allSettled(lanes));
-    await run(steps.filter(isWaiting));
+    const isWhole = await allEnded(lanes);
+    return (await run(steps.filter(isWaiting))) && isWhole;
   } finally {
     isOver();
   }
-  return isWhole;
 }
 
 /** Asks about each blocked step now, before anything is stopped for a run that might not finish. False: the run drains. */

@@ -2,7 +2,7 @@ import { hasEnded } from '../../journal/fold.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import { type Plan, type PlannedStep, stepsOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
-import { baseOf, instancesOf } from '../planning/environment.ts';
+import { baseOf, type Instance, instancesOf, leftOutBecause } from '../planning/environment.ts';
 import { isProtecting } from '../planning/look.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import type { Ending } from './outcome.ts';
@@ -17,9 +17,12 @@ export function withUnprotected(ending: Ending, context: RunContext, blocked: re
   const { event } = ending;
   if (event?.type !== 'run.paused' || ending.because.includes(NOT_PROTECTED)) return ending;
   const open = new Set(blocked.filter((id) => !hasEnded(context.recorder.state.steps[id])).map(baseOf));
-  const left = context.runbook.phases
-    .flatMap((phase) => phase.steps)
-    .filter((step) => open.has(step.id) || isHalfProtected(step, context));
+  const left = context.runbook.phases.flatMap(({ steps }) => {
+    const states = steps.map((step) => openState(step, context));
+    const half = states.indexOf('begun');
+    // what comes after it in its phase has not had its turn
+    return steps.filter(({ id }, at) => open.has(id) || (half >= 0 && at >= half && states[at] !== undefined));
+  });
   if (left.length === 0) return ending;
   const first = `${NOT_PROTECTED} Not finished: ${left.map(({ title }) => `"${title}"`).join(', ')}.`;
   const said = (why: string): string => `${first} ${why.charAt(0).toUpperCase()}${why.slice(1)}`;
@@ -42,18 +45,25 @@ export function blockedProtection(plan: Plan, blocked: readonly PlannedStep[]): 
   return sure.length === 0 ? [] : [...sure, ...later].map(({ id }) => id);
 }
 
-function isHalfProtected(step: Step, { recorder, environment, planning }: RunContext): boolean {
+/** Undefined for a step that protects nothing, has ended, or will not run. */
+function openState(step: Step, { recorder, environment, planning, skip }: RunContext): 'begun' | 'waiting' | undefined {
   const { steps } = recorder.state;
   const env = environment();
+  const willRun = ({ id, each }: Instance): boolean => {
+    if (leftOutBecause(id, skip) !== undefined) return false;
+    if (step.when === undefined) return true;
+    const found = planning.expressions.evaluate(step.when, each ? { ...env, each } : env);
+    return !('value' in found) || found.value === true;
+  };
   try {
     const instances = instancesOf(step, env, planning.expressions, steps[step.id]?.keys);
-    if ('waitsFor' in instances) return false;
-    return instances.some(
-      (one) => steps[one.id] !== undefined && !hasEnded(steps[one.id]) && isProtecting(one, env, planning),
-    );
+    if ('waitsFor' in instances) return undefined;
+    const open = instances.filter((one) => !hasEnded(steps[one.id]) && isProtecting(one, env, planning));
+    if (open.some(({ id }) => steps[id] !== undefined)) return 'begun';
+    return open.some(willRun) ? 'waiting' : undefined;
   } catch (error) {
     // a fault in an expression may be why the run rests, and that end must still be written
     if (!isDrctlError(error)) throw error;
-    return false;
+    return undefined;
   }
 }

@@ -31,7 +31,7 @@ export async function askTrouble(loop: StepLoop, stuck: Stuck): Promise<Turn | '
     context.drain.start({ is: 'paused', because: text }, instance.id);
     return 'stopped';
   }
-  const answer = await context.asker.ask(troubleQuestion(loop, stuck));
+  const answer = await context.heldUp.until(instance.id, context.asker.ask(troubleQuestion(loop, stuck)));
   // an answer with data passes guards, whatever its word
   switch (answer?.data === undefined ? answer?.value : 'again') {
     case 'wait':
@@ -80,6 +80,7 @@ function troubleQuestion({ instance, context }: StepLoop, { text, about, mayWait
     planned,
     about: { step, about, ...(mayAgree && { afterYes }) },
     text,
+    ...(context.heldUp.isWatched(step) && { notes: { protects: true } }),
     ...(mayAgree && { approves: alone(agreed) }),
     choices: [
       ...(mayWait ? [{ value: 'wait', label: 'wait longer' }] : []),

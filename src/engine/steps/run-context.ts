@@ -17,6 +17,7 @@ import type { IdentityGuard } from '../cluster/identity.ts';
 import type { PlanContext } from '../planning/look.ts';
 import type { GivenOverrides } from '../questions/override.ts';
 import type { Recorder } from '../performing/recorder.ts';
+import type { HeldUp } from './held-up.ts';
 
 /** Judges one check once. `items` are the keys that `over: items` restricts it to. */
 export type Checker = (
@@ -47,6 +48,7 @@ export interface RunContext {
   readonly drain: Drain;
   readonly holds: Holds;
   readonly due: DueTasks;
+  readonly heldUp: HeldUp;
   readonly identity: IdentityGuard;
   readonly lease: ClusterLease;
   readonly checker: Checker;

@@ -45,11 +45,11 @@ async function waitForWorld(
     const unauthorized = troubleOf(last) === 'unauthorized';
     credentials ||= unauthorized;
     tellTrouble(instance, last, unauthorized, patience.elapsed, limit, context);
+    if (!unauthorized) context.heldUp.note(instance.id, patience.elapsed);
     // With a person there, expired credentials are waited for: they are logging in, in another window.
     if (patience.elapsed >= limit && !(unauthorized && context.interactive)) {
       const because = `after ${formatDuration(limit)}: ${reasonOf(last)}`;
-      const isOfCloud = last instanceof Error && 'endpoint' in last && last.endpoint === 'aws';
-      context.drain.start({ is: 'paused', because, isOfCloud }, instance.id);
+      context.drain.start({ is: 'paused', because, isTimeout: true }, instance.id);
       return false;
     }
     await context.clock.sleep(Math.max(waitAsked(last), patience.nextPause()), context.drain.signal);
