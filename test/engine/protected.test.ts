@@ -195,3 +195,15 @@ describe('protection that is held up', () => {
     expect(made(bench)).toEqual([]);
   });
 });
+
+test.each([
+  ['off', 'can protect, not yet recover'],
+  ['on', 'cannot finish yet'],
+])('a blocked plan promises protection only where it has some to do: %s', async (first, text) => {
+  const e = { with: { boxes: { e: 'on' }, blocked: 'wall' } };
+  const bench = new Bench(runbookOf({ p: { e, a: { uses: 'toy/keep' } } }));
+  bench.world.set('wall', {});
+  bench.world.set('a', { first });
+  await bench.run({ script: () => 'no' });
+  expect(bench.host.asked[0]?.text).toContain(text);
+});

@@ -22,18 +22,24 @@ export async function knownServers(
   );
 }
 
+interface Outlook {
+  readonly blocked: readonly PlannedStep[];
+  /** What would run before the blocked steps are asked about. */
+  readonly protection: readonly PlannedStep[];
+}
+
 /** One question about the whole plan. Nothing to do is no question, unless a command would run to check that. */
 export async function approvePlan(
   plan: Plan,
   context: RunContext,
-  { reviewed, blocked }: { readonly reviewed?: Plan | undefined; readonly blocked: readonly PlannedStep[] },
+  { reviewed, ...outlook }: Outlook & { readonly reviewed?: Plan | undefined },
 ): Promise<boolean> {
   if (stepsOf(plan).every((step) => step.effect === 'satisfied' && step.opaqueChecks === undefined)) return true;
   const subject = reviewed ?? plan;
   // Nothing is approved unseen: the host lays out what the question is about.
   context.host.tell({ code: 'run.planned', level: 'info', data: { plan: subject as unknown as Json } });
   const moved = reviewed !== undefined && reviewed.digest !== plan.digest;
-  const question = planQuestion(subject, context, moved ? plan : undefined, blocked);
+  const question = planQuestion(subject, context, moved ? plan : undefined, outlook);
   if (!(await context.asker.agrees(question, 'the plan was declined; nothing was done'))) return false;
   if (!isEmpty(plan)) await context.lease.hold();
   return true;
@@ -44,7 +50,7 @@ function planQuestion(
   plan: Plan,
   context: Pick<RunContext, 'target' | 'runbook' | 'recorder'>,
   moved: Plan | undefined,
-  blocked: readonly PlannedStep[],
+  outlook: Outlook,
 ): Ask {
   const differences = moved ? differencesOf(plan, moved) : [];
   const note = moved
@@ -53,17 +59,17 @@ function planQuestion(
   return {
     kind: 'confirm',
     about: { plan: plan.digest, ...(moved && { now: moved.digest }) },
-    text: `${notYet(blocked, plan)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
+    text: `${notYet(outlook)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
     card: planCard(plan, context.target.name, differences),
     approves: plan.phases,
   };
 }
 
-function notYet([first, ...more]: readonly PlannedStep[], plan: Plan): string {
+function notYet({ blocked: [first, ...more], protection }: Outlook): string {
   if (!first) return '';
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more step')})`;
-  const protects = plan.phases.some(({ steps }) => steps.some((step) => step.protects));
-  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects the data, and then ' : ''}stops at that step. `;
+  const protects = protection.length > 0;
+  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects what it can, and then ' : ''}stops at that step. `;
 }
 
 function planCard(plan: Plan, target: string, differences: readonly string[]): Card {

@@ -20,7 +20,7 @@ import {
   type DriveRequest,
   type RunRequest,
 } from './drive.ts';
-import { environmentOf } from '../planning/environment.ts';
+import { environmentOf, leftOutBecause } from '../planning/environment.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { planLease } from '../cluster/lease.ts';
 import type { Ending, RunResult } from './outcome.ts';
@@ -104,8 +104,10 @@ export async function approve(
   request: DriveRequest & Pick<OpenRequest, 'reviewed'>,
 ): Promise<Ending | undefined> {
   const { missing, blocked } = lackingOf(plan, context, request);
-  if (missing.length > 0) await protectOnly(plan, await protectionIn(plan, request), missing, context);
-  else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked })) return undefined;
+  const all = missing.length + blocked.length === 0 ? [] : await protectionIn(plan, request);
+  const protection = all.filter(({ id }) => leftOutBecause(id, context.skip) === undefined);
+  if (missing.length > 0) await protectOnly(plan, all, missing, context);
+  else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection })) return undefined;
   if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
   return withUnprotected(endingNow(context, false), context, openProtection(plan));
 }
