@@ -1,8 +1,11 @@
 import { isTask, RISKS, type Change, type Risk } from '../model/change.ts';
 import { counted, pluralOf } from '../model/counted.ts';
+import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { labelOf, objectKeyOf, type ObjectRef } from '../model/object-ref.ts';
+import { bodyOf } from './bodies.ts';
 import { ec2CreateSnapshot } from './ec2-create-snapshot.ts';
+import { ec2Detach } from './ec2-detach.ts';
 import { fieldDiff, valueAt } from './fields.ts';
 import { KINDS } from './index.ts';
 import { kubeExec } from './kube-exec.ts';
@@ -35,6 +38,9 @@ const SENTENCES = {
   runs: (all: readonly Part[]) => [`Runs ${all.map(({ note }) => note).join(', ')}`],
   restores: (all: readonly Part[]) => [`Velero restores ${all.map(({ note }) => note).join(', ')}`],
   stops: (all: readonly Part[]) => [`Stops (replicas → 0): ${objectsText(all, NAMED_STOPPED)}`],
+  detaches: (all: readonly Part[]) => [`Detaches ${objectsText(all, NAMED)}`],
+  pauses: (all: readonly Part[]) => [`Pauses the operator of ${objectsText(all, NAMED)}`],
+  resumes: (all: readonly Part[]) => [`Lets the operator of ${objectsText(all, NAMED)} go on`],
   switches: (all: readonly Part[]) =>
     [...Map.groupBy(all, ({ fields }) => fields.join(''))].map(
       ([how, alike]) => `Switches auto-sync ${how}: ${objectsText(alike, NAMED)}`,
@@ -96,6 +102,9 @@ function partsOf(change: Change): Part[] {
   if (kind === ec2CreateSnapshot.kind) return [part('takes')];
   if (kind === kubeExec.kind || !['cluster', 'argocd', 'aws'].includes(object.endpoint))
     return [part('runs', (KINDS.get(kind)?.describe(change) ?? labelOf(object)).replace(/^run /, ''))];
+  if (kind === ec2Detach.kind) return [part('detaches', ` from machine ${bodyOf('ec2/detach', change).instance}`)];
+  const turn = turnOfOperator(change);
+  if (turn !== undefined) return [part(turn)];
   if (after === null) return [part('deletes')];
   if (before === null) {
     const spec = isJsonObject(after) && isJsonObject(after['spec']) ? after['spec'] : {};
@@ -112,6 +121,13 @@ function partsOf(change: Change): Part[] {
   if (members === undefined || members === 0 || membersOf(after) !== 0) return [part('changes', '', fields)];
   const others = fields.filter((field) => !field.startsWith('replicas'));
   return [part('stops', ` (${members})`), ...(others.length > 0 ? [part('changes', '', others)] : [])];
+}
+
+/** The objects of Velero and Flux get the same note, and their fields speak for themselves. */
+function turnOfOperator({ object: { apiVersion = '' }, before, after }: Change): 'pauses' | 'resumes' | undefined {
+  const [was, is] = [before, after].map((one) => valueAt(one, 'metadata', 'annotations', HOLD_NOTES.field));
+  if (was === undefined || is === undefined || /(?:velero|fluxcd)\.io\//.test(apiVersion)) return undefined;
+  return is === null ? 'resumes' : 'pauses';
 }
 
 function isAutoSync(field: string): boolean {

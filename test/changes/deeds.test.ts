@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { deedsOf } from '../../src/changes/deeds.ts';
+import { detachVolume } from '../../src/changes/ec2-detach.ts';
 import { deleteObject, patchObject, runCommand, scaleObject, snapshotVolume } from '../../src/changes/index.ts';
 import type { Change, Risk } from '../../src/model/change.ts';
 import type { Json } from '../../src/model/json.ts';
@@ -74,5 +75,23 @@ it.each<[Json, Json, string]>([
   const object = ref('Application', 'shop', 'argocd');
   expect(textsOf(patchObject({ object, type: 'merge', patch: after, before, after, risk: 'disruptive' }))).toEqual([
     text,
+  ]);
+});
+
+it('names a detach, and the pause of an operator', () => {
+  const fields = (note: string | null) => ({ metadata: { annotations: { 'drctl/held': note } } });
+  const write = (from: string | null, to: string | null): Change =>
+    patchObject({
+      object: { ...ref('Kafka', 'db', 'shop'), apiVersion: 'kafka.strimzi.io/v1' },
+      type: 'merge',
+      patch: fields(to),
+      before: fields(from),
+      after: fields(to),
+      risk: 'safe',
+    });
+  expect(textsOf(write(null, '{}'), write('{}', null), detachVolume('vol-0a', 'i-0b'))).toEqual([
+    'Detaches Volume vol-0a from machine i-0b',
+    'Pauses the operator of Kafka db',
+    'Lets the operator of Kafka db go on',
   ]);
 });

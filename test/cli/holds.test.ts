@@ -158,3 +158,9 @@ it('names what a run has stopped and what has lost its mark since, where the clu
   expect(shown(['StatefulSet shop/kafka'])).toBe('');
   expect(shown([], ['forbidden'])).toBe('');
 });
+
+it('starts a workload before its operator, and the deployers last', () => {
+  const commands = [command, 'kubectl -n shop patch kafkas db', 'kubectl -n shop scale statefulset/db'];
+  const holds = commands.map((one, index) => ({ object: `Kind ${index}`, by: 'prod/a', own: true, command: one }));
+  expect(holdsText({ target: 'prod', holds, unseen: [] }, 100)).toMatch(/ scale .* patch .* end-protection /s);
+});

@@ -81,7 +81,9 @@ async function askChoice({ kind, choices }: Question, line: AskLine): Promise<Gi
   const all = [words.slice(0, -1).join(', '), ...words.slice(-1)].filter((part) => part !== '').join(' or ');
   const said = await line({
     message: `Type ${all}, ${MORE}:`,
-    validate: (text) => chosen(choices, text) !== undefined || emptyOr(text, `type ${all}`),
+    validate: (text) =>
+      chosen(choices, text) !== undefined ||
+      emptyOr(text, `${/^(?:drctl|kubectl|aws) /.test(text) ? 'this is no shell. Here, ' : ''}type ${all}`),
   });
   const choice = chosen(choices, said);
   const value = choice?.value ?? '';

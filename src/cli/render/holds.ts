@@ -86,10 +86,7 @@ function stoppedText({ target, holds, unseen }: StandingHolds, width: number, sh
     ...withHead('To stop what runs again:', stops.slice(0, COMMANDS), width),
     ...withHead(
       'Only once the recovery is over, or given up. To start them again:',
-      // Argo CD and Flux are not started while a workload is still stopped
-      commands
-        .filter((one) => !isResume(one))
-        .toSorted((a, b) => Number(a.startsWith('drctl run')) - Number(b.startsWith('drctl run'))),
+      commands.filter((one) => !isResume(one)).toSorted((a, b) => turnOf(a) - turnOf(b)),
       width,
     ),
     // A run that is not over may start them at its end. That stands last: on a small screen only the end is seen.
@@ -122,6 +119,11 @@ export function keptOffTexts({ holds, target }: StandingHolds, run: string): str
 /** Two runs may hold one object. */
 function objectsIn(holds: readonly StandingHold[]): number {
   return new Set(holds.map(({ object }) => object)).size;
+}
+
+/** People paste from the top. Workloads start first, then their operators, then Argo CD and Flux. */
+function turnOf(command: string): number {
+  return command.startsWith('drctl run') ? 2 : Number(command.includes(' patch '));
 }
 
 function isResume(command: string): boolean {
