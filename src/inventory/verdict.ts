@@ -60,7 +60,9 @@ export function verdictsOf(
       return { state: 'new', because: `made after the incident start; it may hold newer data${more}` };
     }
     const others = (older.get(claim)?.length ?? 1) - 1;
-    if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim${untimed}` };
+    const hint =
+      unclear.has(volume) && disk.clusters.length > 0 ? `; of cluster ${disk.clusters.join(' and ')}` : untimed;
+    if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim${hint}` };
     if (taggedOwner !== '-' && claim !== '' && taggedOwner !== claim)
       return { state: 'in doubt', because: `made for ${taggedOwner}` };
     if (unclear.has(volume) && disk.clusters.length > 0)

@@ -7,7 +7,7 @@ import { counted } from '../../model/counted.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
-import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { CloudSnapshot, Noted } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
@@ -64,8 +64,8 @@ function nextLines(first: readonly string[], ofClaims: readonly (readonly string
 }
 
 /** The plan warns of these. Earlier steps make volumes of disks and snapshots, so only a backup of files can still bring such a claim. */
-function goneText(contested: readonly Match[], snapshots: readonly CloudSnapshot[]): string | undefined {
-  const copied = new Set(snapshots.map((one) => claimIn(one)?.name));
+function goneText(contested: readonly Match[], left: readonly Noted[]): string | undefined {
+  const copied = new Set(left.map((one) => claimIn(one)?.name));
   const [first, ...others] = contested
     .filter(({ problems, candidates, live }) => problems[0]?.code === 'no-volume' && candidates.length === 0 && !live)
     .filter(({ claim }) => !copied.has(claim.name) && claim.chosen === undefined && claim.dumpedOn === undefined);
@@ -83,7 +83,7 @@ interface Seen {
 /** `volumes` and `snapshots` are all of the namespace. */
 export function blocked(
   found: readonly Match[],
-  { survey: { volumes }, copies: snapshots, databases }: Seen,
+  { survey: { volumes, cloud }, copies: snapshots, databases }: Seen,
   situation: Situation,
   all: readonly Match[],
 ): Planned {
@@ -111,7 +111,7 @@ export function blocked(
     ...(problems.some(([, code]) => code === 'two-claims') && { lasting: true }),
     ...mindOf(
       onNewVolumesText(all),
-      goneText(contested, snapshots),
+      goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? [])]),
       stubborn && `The claims may not come back without your help: ${stubborn.text}`,
     ),
     next: [

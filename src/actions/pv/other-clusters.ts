@@ -41,23 +41,24 @@ export function blockedBy(
 ): Planned {
   const names = [...new Set(disks.flatMap(({ clusters }) => clusters))].toSorted();
   const found = `${counted(disks.length, 'disk')} of ${namespace} without a PersistentVolume ${disks.length === 1 ? 'is' : 'are'} of cluster ${names.join(' and ')}`;
-  const [first = ''] = names;
+  // of several, the first in the alphabet may well be a test cluster
+  const name = names.length === 1 ? names.join('') : 'NAME';
   const lost = cluster?.lost?.join(' and ');
-  if (lost === undefined || names.some((name) => cluster?.lost?.includes(name)))
+  if (lost === undefined || names.some((one) => cluster?.lost?.includes(one)))
     return {
       effect: 'blocked',
       because: `${found}, and nothing tells that this one takes its place`,
-      next: [`if it does, name that one: --lost-cluster ${first}`],
+      next: [`if it does, name that one: --lost-cluster ${name}`],
       lasting: true,
     };
   const claim = disks.map(claimIn).find((one) => one !== undefined)?.name ?? 'CLAIM';
   return {
     effect: 'blocked',
-    because: `${found}, and not of ${lost}, which you have named`,
+    because: `${found}, and not of ${lost}, which you have named with --lost-cluster`,
     next: [
       snapshotsOf(namespace),
       `if you find the right disk, or a snapshot: --choose ${namespace}/${claim}=ID`,
-      `only if ${lost} was a mistake, and ALL claims are to get the data of ${first}: --lost-cluster ${first}`,
+      `only if ${lost} was a mistake, and ALL claims are to get the data of ${names.join(' or ')}: --lost-cluster ${name}`,
     ],
     lasting: true,
   };

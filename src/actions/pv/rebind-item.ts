@@ -57,7 +57,9 @@ export function rebindItem(match: Match, around: ClaimContext): Item | undefined
   const from = newer ? `, now on ${newer.pv.name} (${newer.cloud?.id ?? newer.pv.handle ?? '?'})` : '';
   const of = `${claim.namespace}/${claim.name} on ${own.pv.name} (${own.pv.handle ?? '?'}, ${own.pv.capacity ?? '?'}, ${own.cloud?.zone ?? own.pv.zone ?? 'no zone'})${from}`;
   const { ready, wait } = readiness(match, own.pv, first.length + (isMade ? drops.length : 0), then, around);
-  return { key: claim.name, changes, ready, because: wait === undefined ? of : `${of}: ${wait}` };
+  // the live view has one line, and the pod that is in the way must fit on it
+  const short = wait === around.heldBy ? claim.name : undefined;
+  return { key: claim.name, changes, ready, because: wait === undefined ? of : `${short ?? of}: ${wait}` };
 }
 
 /** The PV has the claim's uid, the claim has the PV's name, and both are Bound (fact 40). */

@@ -77,7 +77,7 @@ const input = z
       .record(z.string(), z.string().regex(/^(?:[^/]+\/)?[^/]+$/))
       .optional()
       .describe(
-        'Claims that had another name or namespace: each gets the volume of that claim, once it is deleted: {files: old-shop/uploads}',
+        'Claims that had another name or namespace: each gets the volume of that claim, once it is deleted: {files: old-shop/uploads}. Add `ebs/note-claim` after it, or the tags of the disk still name the old claim',
       ),
     newClaims: z
       .enum(['ask', 'replace'])
