@@ -140,21 +140,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     due: new DueTasks(),
     heldUp: new HeldUp(clock),
     identity,
-    lease: new ClusterLease({
-      run: recorder.run,
-      epoch: recorder.epoch,
-      driver: request.driver,
-      store: request.store,
-      world,
-      contexts: contextsOf(target),
-      door,
-      clock,
-      host,
-      identity,
-      check: () => recorder.check(),
-      stopNow: drain.nowSignal,
-      alongside: request.alongside?.run,
-    }),
+    lease: leaseOf(request, recorder, identity),
     checker: request.checker,
     verbsOf: verbsOfKinds(kinds),
     host,
@@ -162,6 +148,25 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     skip: request.skip,
     ...(request.given && { given: request.given }),
   };
+}
+
+function leaseOf(request: RunRequest, recorder: Recorder, identity: IdentityGuard): ClusterLease {
+  const { world, door, host, clock, drain, target } = request;
+  return new ClusterLease({
+    run: recorder.run,
+    epoch: recorder.epoch,
+    driver: request.driver,
+    store: request.store,
+    world,
+    contexts: contextsOf(target),
+    door,
+    clock,
+    host,
+    identity,
+    check: () => recorder.check(),
+    stopNow: drain.nowSignal,
+    alongside: request.alongside?.run,
+  });
 }
 
 export function planContextOf(
