@@ -75,24 +75,29 @@ export async function runCommand(name: string, flags: RunFlags): Promise<void> {
       const local = localStateWarning(target, flags.state);
       if (local !== undefined) chosen.host.tell({ code: 'warning', level: 'warning', data: { because: local } });
       const loaded = loadRunbook(name, tools);
-      const begun =
-        flags.alongside === undefined
-          ? await offerResume({ runbook: loaded.runbook.name, target: target.name }, tools, chosen)
-          : undefined;
-      if (begun !== undefined) return continueRun(begun, { ...flags, ...AS_IT_WAS }, { tools, target, drain, chosen });
       const scenario = scenarioAt(target, flags);
-      const parameters = parametersFor(
-        loaded.runbook,
-        { ...scenarioParameters(scenario, loaded.runbook.name), ...givenParameters(flags) },
-        parametersFile(flags),
-      );
+      const parameters = () =>
+        parametersFor(
+          loaded.runbook,
+          { ...scenarioParameters(scenario, loaded.runbook.name), ...givenParameters(flags) },
+          parametersFile(flags),
+        );
+      const typed = {
+        runbook: loaded.runbook.name,
+        target: target.name,
+        parameters: (flags.param ?? flags['params-file']) === undefined ? undefined : parameters(),
+        ignored: (['incident-start', 'until', 'plan'] as const).flatMap((one) => (flags[one] ? `--${one}` : [])),
+      };
+      const begun = flags.alongside === undefined ? await offerResume(typed, tools, chosen) : undefined;
+      if (begun !== undefined) return continueRun(begun, { ...flags, ...AS_IT_WAS }, { tools, target, drain, chosen });
+      const values = typed.parameters ?? parameters();
       const impact = giveImpact(flags['incident-start'], target, tools, scenario?.impactAt);
       chosen.expect(outlineOf(loaded.runbook, impact.impactAt));
       return run(
         {
           runbook: loaded.runbook,
           text: loaded.text,
-          parameters,
+          parameters: values,
           target,
           baseDir: baseDirFor(name, loaded, tools),
           consent: consentFor(flags, scenario?.answers),

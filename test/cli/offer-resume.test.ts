@@ -9,7 +9,7 @@ const PAUSED: JournalEvent = { type: 'run.paused', because: 'Ctrl-C', waitingFor
 const ENDED: JournalEvent = { type: 'run.ended', outcome: 'succeeded', because: '' };
 const driver = { account: 'alice', host: 'h', boot: 'b', pid: 7, processStart: '1', since: '' };
 
-async function offered(events: readonly JournalEvent[], held?: { gone: boolean }, interactive = true) {
+async function offered(events: readonly JournalEvent[], held?: { gone: boolean }, interactive = true, more = {}) {
   const asked: Question[] = [];
   const store = {
     runs: () => Promise.resolve(['20261121-0300-namespace-deleted-ab12']),
@@ -18,7 +18,7 @@ async function offered(events: readonly JournalEvent[], held?: { gone: boolean }
   } as unknown as RunStore;
   const clock = { now: () => Date.parse('2026-11-21T03:40:00Z') };
   const run = await offerResume(
-    { runbook: 'namespace-deleted', target: 'prod-eu' },
+    { runbook: 'namespace-deleted', target: 'prod-eu', ...more },
     { store: () => Promise.resolve(store), clock: clock as never },
     {
       interactive,
@@ -48,4 +48,9 @@ it.each([
   ['is paused, where nobody is at a terminal', [PAUSED], undefined, false],
 ] as const)('no run is offered that %s', async (_, events, held, interactive) => {
   expect(await offered(events, held, interactive)).toEqual({ run: undefined, text: undefined });
+});
+
+it('no run is offered that would ignore the parameters of the command', async () => {
+  const more = { parameters: { namespace: 'wiki' } };
+  expect(await offered([PAUSED], undefined, true, more)).toEqual({ run: undefined, text: undefined });
 });
