@@ -251,8 +251,8 @@ function gatesIn(steps: readonly PlannedStep[]): NonNullable<PlannedStep['gate']
   const choices = new Set(steps.filter(({ gate }) => gate === 'choose').map(({ id }) => id));
   const asked = steps
     .filter(isOpen)
-    .flatMap(({ phase, gate, until = '', envelope = [] }): [string, NonNullable<PlannedStep['gate']>][] => {
-      if (gate) return [[`${phase} ${gate}`, gate]];
+    .flatMap(({ id, phase, gate, until = '', envelope = [] }): [string, NonNullable<PlannedStep['gate']>][] => {
+      if (gate) return [[`${phase} ${gate} ${id.split('[')[1] ?? ''}`, gate]];
       const isRisky = worstRisk(envelope.map(({ worst }) => worst)) !== 'safe';
       return choices.has(until) && isRisky ? [[`after ${until}`, 'confirm']] : [];
     });

@@ -3,6 +3,7 @@ import { hasEnded, type RunState } from '../../journal/fold.ts';
 import { isTask } from '../../model/change.ts';
 import { MAY_ASK } from '../../model/question.ts';
 import type { Phase, Step } from '../../model/runbook.ts';
+import { baseOf } from '../planning/environment.ts';
 import type { Approvals } from './approvals.ts';
 
 /** What is known of a run while it asks. */
@@ -16,11 +17,12 @@ export interface Ahead {
  * The titles of the steps that a yes lets run too, because no question comes before them. A step that asks ends its phase, and all
  * that needs this phase.
  */
-export function followersOf(step: string, ahead: Ahead): string[] {
+export function followersOf(instance: string, ahead: Ahead): string[] {
+  const step = baseOf(instance);
   const { phases } = ahead;
   const own = phases.find(({ steps }) => steps.some(({ id }) => id === step));
   if (!own) return [];
-  const found: string[] = [];
+  const found = own.steps.flatMap((one) => (one.id === step ? laterKeys(one, instance, ahead) : []));
   const begun = new Set<string>();
   const enter = (phase: Phase, steps: readonly Step[]): void => {
     begun.add(phase.id);
@@ -40,6 +42,13 @@ export function followersOf(step: string, ahead: Ahead): string[] {
       enter(phase, phase.steps);
   enter(own, own.steps.slice(own.steps.findIndex(({ id }) => id === step) + 1));
   return found;
+}
+
+/** The same step for the keys of its `forEach` that are still to come. */
+function laterKeys({ id, title, gate }: Step, instance: string, { steps }: Ahead): string[] {
+  const keys = steps[id]?.keys?.filter((key) => `${id}[${key}]` !== instance && !hasEnded(steps[`${id}[${key}]`]));
+  if (!keys?.length) return [];
+  return [`${title}, for ${keys.length > 2 ? `${keys.length} more` : keys.join(' and ')}${gate ? MAY_ASK : ''}`];
 }
 
 /** A title cannot say a number that is a parameter. */

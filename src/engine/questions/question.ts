@@ -2,7 +2,6 @@ import { digestOf, shortDigest } from '../../model/digest.ts';
 import type { PlannedPhase, PlannedStep } from '../../model/plan.ts';
 import type { Card, Choice, Question, QuestionKind } from '../../model/question.ts';
 import type { Gate } from '../../model/runbook.ts';
-import { baseOf } from '../planning/environment.ts';
 import { cardOf, type Surroundings } from './card.ts';
 import { followersOf, type Ahead } from './follows.ts';
 
@@ -40,7 +39,7 @@ export function questionOf(ask: Ask, around: Surroundings & Pick<Ahead, 'phases'
   const { kind, planned, text, typed, points } = ask;
   const step = ask.step ?? planned?.id;
   const subject = digestOf(ask.about);
-  const follows = planned && followersOf(baseOf(planned.id), { ...around, steps: around.recorder.state.steps });
+  const follows = planned && followersOf(planned.id, { ...around, steps: around.recorder.state.steps });
   const card = planned
     ? { ...cardOf(planned, around, ask.gate), ...(follows && follows.length > 0 && { follows }), ...ask.notes }
     : ask.card;

@@ -62,7 +62,8 @@ export async function askGate(
 /** In the order asked. Each is about exactly what the step would do. */
 function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: boolean): Ask[] {
   const about = subjectOf(planned);
-  const text = `${unknownText(changesOf(planned))}${gate.message ?? `${planned.title}?`}`;
+  const key = /\[(.+)\]$/.exec(planned.id)?.[1];
+  const text = `${unknownText(changesOf(planned))}${key === undefined ? '' : `For ${key}: `}${gate.message ?? `${planned.title}?`}`;
   const asks: Ask[] = [];
   if (gate.checklist)
     asks.push({
