@@ -24,7 +24,7 @@ export interface Card {
   readonly does?: readonly string[];
   /** The titles of the steps that a yes lets run too, up to the next question. */
   readonly follows?: readonly string[];
-  /** The step protects. While it is in trouble, the protection among `follows` may begin. */
+  /** The step protects. While it waits for the answer, the protection among `follows` may begin. */
   readonly protects?: true;
   readonly details: readonly string[];
   readonly evidence: readonly Evidence[];

@@ -186,6 +186,16 @@ describe('protection that is held up', () => {
     expect([result.exit, made(bench)]).toEqual(['paused', expected]);
   });
 
+  test('by a server lets the next step begin while a question of another phase is open', async () => {
+    const second = { q: { gate: { confirm: true, at: 'before' } } } as const;
+    const bench = new Bench(runbookOf({ first: { a: keep('b7'), ...after }, second }, { needs: { second: [] } }));
+    bench.world.fault = (request) => (/ b7( |$)/.test(request) ? new ToySendError('throttled') : undefined);
+    await bench.run({
+      script: async ({ step }) => (step === 'q' ? bench.clock.sleep(20_000).then(() => 'no') : 'yes'),
+    });
+    expect(made(bench)).toEqual(['c']);
+  });
+
   test('is not overtaken while a person thinks about its gate', async () => {
     const a = { ...keep('a'), gate: { confirm: true, at: 'before' } } as const;
     const bench = new Bench(runbookOf({ first: { a, ...after } }));

@@ -130,7 +130,7 @@ function answerLines(question: Question, { width, now, noMeans }: QuestionLook):
   if (!card) return decideBy;
   return [
     ...section('YES', doesTexts(card), width),
-    ...section('THEN', thenTexts(card.follows), width),
+    ...section('THEN', thenTexts(card.follows, card.protects && thenLead(question)), width),
     ...section('NO', [sentence(noMeans ?? card.whenNo)], width),
     ...section('UNDO', card.reversible === '' ? [] : [undoText(card)], width),
     ...backup,

@@ -35,6 +35,8 @@ export interface Executor {
   readonly budget: BudgetGuard;
   /** Resolves when no hold stands broken that this step must wait for. */
   readonly waitWhileHoldBroken: (step: string) => Promise<void>;
+  /** Called for each Change of the step that is done. */
+  readonly goesOn: (step: string) => void;
 }
 
 /** What one round of performing came to. */
@@ -277,6 +279,7 @@ async function probeQuietly(change: Change, kind: ChangeKind, sentAt: string, ex
 
 async function finish(step: string, result: ChangeResult, ex: Executor, item: string): Promise<void> {
   await ex.recorder.end(step, result);
+  if (result.outcome === 'done') ex.goesOn(step);
   ex.host.tell({
     code: 'change.ended',
     level: result.outcome === 'done' ? 'info' : 'warning',

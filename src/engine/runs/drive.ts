@@ -88,6 +88,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
   const begunAfter = recorder.seq;
   const approvals = new Approvals(request.store.blobs);
   const holds = new Holds();
+  const heldUp = new HeldUp(clock);
   const identity = new IdentityGuard(target, world, clock);
   const base = environmentOf(request.parameters, target, request.impactAt);
   return {
@@ -120,6 +121,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       identity,
       budget: new BudgetGuard(request.runbook.budget, () => spentChanges(recorder.state)),
       waitWhileHoldBroken: (step) => holds.waitWhileBroken(step),
+      goesOn: (step) => heldUp.goesOn(step),
     },
     recorder,
     asker: new Asker({
@@ -138,7 +140,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     drain,
     holds,
     due: new DueTasks(),
-    heldUp: new HeldUp(clock),
+    heldUp,
     identity,
     lease: leaseOf(request, recorder, identity),
     checker: request.checker,

@@ -145,7 +145,7 @@ export async function beginInTurn(
     if (readsSteps(instance.step)) await Promise.allSettled(begun);
     const work = stopAllOnError(run(instance, context), context);
     begun.push(work);
-    await context.heldUp.orEnded(instance.id, work);
+    await context.heldUp.orEnded(instance, work);
   }
   return begun;
 }

@@ -17,11 +17,13 @@ export function withUnprotected(ending: Ending, context: RunContext, blocked: re
   const { event } = ending;
   if (event?.type !== 'run.paused' || ending.because.includes(NOT_PROTECTED)) return ending;
   const open = new Set(blocked.filter((id) => !hasEnded(context.recorder.state.steps[id])).map(baseOf));
-  const left = context.runbook.phases.flatMap(({ steps }) => {
-    const states = steps.map((step) => openState(step, context));
-    const half = states.indexOf('begun');
-    // what comes after it in its phase has not had its turn
-    return steps.filter(({ id }, at) => open.has(id) || (half >= 0 && at >= half && states[at] !== undefined));
+  const { phases } = context.runbook;
+  const states = new Map(phases.flatMap(({ steps }) => steps).map((step) => [step, openState(step, context)]));
+  const half = phases.filter(({ steps }) => steps.some((step) => states.get(step) === 'begun')).map(({ id }) => id);
+  // the protection in these phases, and right after them, has not had its turn
+  const left = phases.flatMap(({ id, needs, steps }) => {
+    const isNear = [id, ...needs].some((one) => half.includes(one));
+    return steps.filter((step) => open.has(step.id) || (isNear && states.get(step) !== undefined));
   });
   if (left.length === 0) return ending;
   const first = `${NOT_PROTECTED} Not finished: ${left.map(({ title }) => `"${title}"`).join(', ')}.`;

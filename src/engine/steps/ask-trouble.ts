@@ -31,7 +31,7 @@ export async function askTrouble(loop: StepLoop, stuck: Stuck): Promise<Turn | '
     context.drain.start({ is: 'paused', because: text }, instance.id);
     return 'stopped';
   }
-  const answer = await context.heldUp.until(instance.id, context.asker.ask(troubleQuestion(loop, stuck)));
+  const answer = await context.asker.ask(troubleQuestion(loop, stuck));
   // an answer with data passes guards, whatever its word
   switch (answer?.data === undefined ? answer?.value : 'again') {
     case 'wait':

@@ -44,6 +44,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       : refusal
         ? `${planned.title}? ${refusal.answer.by} said no to this before`
         : `${doubt}${movedText(planned, verdict, chosen, wasShown)}${back}`,
+    ...(context.heldUp.isWatched(instance.id) && { notes: { protects: true } }),
     ...(chosen && {
       notes: {
         whenNo:

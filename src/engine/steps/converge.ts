@@ -294,6 +294,7 @@ async function waitOn(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
       planned,
       mayWait: true,
     });
+  context.heldUp.goesOn(instance.id);
   const progress = loop.progress(first?.progress);
   context.host.tell({
     code: 'step.waiting',

@@ -45,7 +45,8 @@ async function waitForWorld(
     const unauthorized = troubleOf(last) === 'unauthorized';
     credentials ||= unauthorized;
     tellTrouble(instance, last, unauthorized, patience.elapsed, limit, context);
-    if (!unauthorized) context.heldUp.note(instance.id, patience.elapsed);
+    // no later step would fare better
+    if (unauthorized) context.heldUp.goesOn(instance.id);
     // With a person there, expired credentials are waited for: they are logging in, in another window.
     if (patience.elapsed >= limit && !(unauthorized && context.interactive)) {
       const because = `after ${formatDuration(limit)}: ${reasonOf(last)}`;

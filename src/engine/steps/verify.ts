@@ -72,6 +72,7 @@ async function pollCheck(
     const stopped = overBecause(spec, watch.elapsed, pace, progress);
     if (checked.state === 'failed' || stopped !== undefined || context.drain.active)
       return { check: label, passed: false, because: `${stopped ?? ''}${checked.because}` };
+    context.heldUp.goesOn(step);
     context.host.tell({
       code: 'check.waiting',
       level: 'info',
