@@ -146,7 +146,7 @@ phases:
             See all disks of each claim: drctl volumes
             If another disk is the right one, name it. drctl then says how to move there: drctl resume --choose NAMESPACE/CLAIM=VOLUME
           help: |-
-            drctl has seen that the pods are ready. Only you can tell that they hold your data.
+            drctl has waited only for the StatefulSets of the parameter statefulSets. Only you can tell that they hold your data.
             List the pods: kubectl -n NAMESPACE get pods
             Open the client of the database in one: kubectl -n NAMESPACE exec -it POD -- CLIENT
             Choose a record that was written shortly before the incident start.

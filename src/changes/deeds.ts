@@ -174,12 +174,14 @@ function shortened(field: string): string {
 
 /** What is changed alike is one sentence; else the first objects have one each. */
 function changesTexts(all: readonly Part[]): string[] {
+  const isOfClaimRef = ({ fields }: Part): boolean => fields[0]?.startsWith('claimRef.') === true;
   const alike = [...Map.groupBy(all, ({ change, fields }) => `${change.object.kind} ${fields.join(', ')}`).values()];
   // nobody compares uids by eye
-  if (alike.length > NAMED || all.every(({ fields }) => fields[0]?.startsWith('claimRef.'))) {
+  if (alike.length > NAMED || all.every(isOfClaimRef)) {
     const names = [...new Set(all.flatMap(({ fields }) => fields.map((field) => field.split(/[ .]/, 1)[0] ?? '')))];
     return [`Changes ${objectsText(all, NAMED)}${names.length === 0 ? '' : ` (${listedFields(names)})`}`];
   }
+  if (all.some(isOfClaimRef)) return [...Map.groupBy(all, isOfClaimRef).values()].flatMap(changesTexts);
   return alike.map((sort) => {
     const fields = sort[0]?.fields ?? [];
     return `Changes ${objectsText(sort, NAMED)}${fields.length === 0 ? '' : `: ${listedFields(fields)}`}`;

@@ -117,13 +117,19 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   ];
 }
 
-function notFree(chosen: string, { namespace, from }: ExpectedClaim, { volumes, strayed = [] }: Survey): Problem {
+function notFree(
+  chosen: string,
+  { namespace, from }: ExpectedClaim,
+  { volumes, strayed = [], cloud }: Survey,
+): Problem {
+  const theirs = cloud?.elsewhere?.find(({ id }) => id === chosen)?.clusters ?? [];
+  const whose = theirs.length === 0 ? '' : `. That disk is of cluster ${theirs.join(' and ')}`;
   const held = [...volumes, ...strayed].find((pv) => namesOfVolume(pv).includes(chosen));
   const by = held?.claim;
   if (!by)
     return {
       code: 'two-volumes',
-      text: `drctl has found no PersistentVolume for the chosen ${chosen} in namespace ${namespace}`,
+      text: `drctl has found no PersistentVolume for the chosen ${chosen} in namespace ${namespace}${whose}`,
     };
   const text = `the chosen ${chosen} is held by claim ${by.namespace}/${by.name}`;
   const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;

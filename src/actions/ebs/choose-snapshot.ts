@@ -146,8 +146,13 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
     because: `${why}${unclear.length > 1 ? ` (and ${unclear.length - 1} more claims)` : ''}`,
     next: [
       ...strange.slice(0, 1).map((name) => `if it does, name that one: --lost-cluster ${name}`),
+      ...lostClusterLine(disk, several),
       ...several.map((one) => `if the snapshot ${dateOf(one)} is right: --choose ${of}=${one.id}`),
-      ...(disk ? [`if the volume is right, made at ${disk.createTime}: --choose ${of}=${disk.id}`] : []),
+      ...(disk
+        ? [
+            `if the volume is right, made at ${disk.createTime}${disk.clusters.map((name) => ` for cluster ${name}`).join(' and')}: --choose ${of}=${disk.id}`,
+          ]
+        : []),
     ],
     lasting: true,
     evidence: [
@@ -157,6 +162,13 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
       ),
     ],
   };
+}
+
+/** The disk and the snapshots are of different clusters, so one flag answers for all claims. */
+function lostClusterLine(disk: CloudVolume | undefined, several: readonly CloudSnapshot[]): string[] {
+  const names = new Set([disk, ...several].flatMap((one) => one?.clusters.slice(0, 1) ?? []));
+  if (!disk || names.size < 2) return [];
+  return [`they are of clusters ${[...names].join(' and ')}. Name the one that was lost: --lost-cluster NAME`];
 }
 
 function severalText(several: readonly CloudSnapshot[], of: string): string {

@@ -259,6 +259,9 @@ function emptyRefusal(one: EmptyClaim, { path }: ApplyInput, { about, run }: Sit
     text: `${set} would start on new, empty volumes: ${claim} is not there, but ${left}; ${first} comes first`,
     next: [
       ...(isFree ? [`if ${volume} is right for it: --choose ${claim}=${volume}`] : []),
+      ...(about === undefined
+        ? [`if the parameters of this run lack namespace ${namespace}, abort it, and start again with that`]
+        : []),
       about === undefined || namespace === about
         ? addStepLine(first, `namespace: ${namespace}, manifests: ${JSON.stringify(path)}`, 'asks')
         : `bring back namespace ${namespace} first: the same run with --param namespace=${namespace}${run === undefined ? '' : ` ${alongsideFlags(run)}`}`,

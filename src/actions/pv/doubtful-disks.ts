@@ -30,7 +30,8 @@ function ofOtherClaimText(matches: Matches): string | undefined {
   const texts = matches
     .toSorted((a, b) => keepsEnd(a) - keepsEnd(b))
     .flatMap(({ claim, own }) => {
-      if (claim.from !== undefined) return `${claim.namespace}/${claim.name} gets the volume of claim ${claim.from}`;
+      if (claim.from !== undefined)
+        return `claim ${claim.namespace}/${claim.name} gets the volume of claim ${claim.from}`;
       const { id, madeFor } = own?.cloud ?? {};
       const isOther = claim.chosen !== undefined && madeFor?.name !== undefined && madeFor.name !== claim.name;
       return isOther

@@ -299,7 +299,7 @@ function patternOf(disks: readonly CloudVolume[]): string {
 
 function lostText(found: readonly Found[], { cloud }: Survey): string {
   const isOne = found.length === 1;
-  const lost = `${counted(found.length, 'claim')} ${isOne ? 'has lost its PersistentVolume' : 'have lost their PersistentVolumes'}`;
+  const lost = `${counted(found.length, 'claim')} of ${found[0]?.match.claim.namespace ?? ''} ${isOne ? 'has lost its PersistentVolume' : 'have lost their PersistentVolumes'}`;
   if (found.some(({ bare: { disk } }) => !disk))
     return `${lost}. The manifests say on which ${isOne ? 'volume it was' : 'volumes they were'}`;
   if (
