@@ -22,18 +22,26 @@ const OVERRIDABLE: ReadonlySet<ProblemCode> = new Set(['size', 'owner', 'no-node
 
 /** One guard a claim and kind of problem; its evidence is all that was found of that kind, numbers and names included. */
 export function guardsOf({ claim, problems, own }: Match): Guard[] {
-  return [...new Set(problems.map(({ code }) => code))].map((code) => ({
-    name: code,
-    object: `${claim.namespace}/${claim.name}`,
-    // a claim that was given up gets a new volume, and stays given up
-    evidence: digestOf(
-      code === 'no-volume'
-        ? code
-        : { volume: own?.pv.handle ?? null, found: problems.filter((one) => one.code === code) },
-    ),
-    overridable: code === 'no-volume' || (own !== undefined && OVERRIDABLE.has(code)),
-    ...(code === 'no-volume' && { means: 'To give up what such a claim had' }),
-  }));
+  return [...new Set(problems.map(({ code }) => code))].map((code) => {
+    if (code === 'no-volume') return givingUp(claim);
+    return {
+      name: code,
+      object: `${claim.namespace}/${claim.name}`,
+      evidence: digestOf({ volume: own?.pv.handle ?? null, found: problems.filter((one) => one.code === code) }),
+      overridable: own !== undefined && OVERRIDABLE.has(code),
+    };
+  });
+}
+
+/** Its evidence never changes: a claim that was given up gets a new volume, and stays given up. */
+export function givingUp({ namespace, name }: { readonly namespace: string; readonly name: string }): Guard {
+  return {
+    name: 'no-volume',
+    object: `${namespace}/${name}`,
+    evidence: digestOf('no-volume'),
+    overridable: true,
+    means: 'To give up what such a claim had',
+  };
 }
 
 /** What no override passes is told first: the rest may wait until that is done. */

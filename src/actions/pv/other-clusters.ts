@@ -2,11 +2,12 @@ import { snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import type { Planned, Situation } from '../../model/action.ts';
+import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { snapshotsOf } from '../next.ts';
+import { givingUp } from './blocked-claims.ts';
 
 /** Claims that `ebs/restore` can bring back from a snapshot of the target's own. Asked only where another cluster has disks for the namespace. */
 export async function copiedClaims(
@@ -62,4 +63,18 @@ export function blockedBy(
     ],
     lasting: true,
   };
+}
+
+/** Where some disks of the lost cluster are there, a claim that only another cluster has a disk for must not keep them from coming back. */
+export function mayGiveUp(stop: Planned, foreign: readonly CloudVolume[], { cloud }: Survey): Planned {
+  const isSure =
+    cloud !== undefined && cloud.volumes.length > 0 && foreign.every((one) => cloud.elsewhere?.includes(one));
+  if (!isSure || stop.effect !== 'blocked') return stop;
+  const claims = new Map(foreign.flatMap((one) => claimIn(one) ?? []).map((claim) => [claim.name, claim]));
+  return { ...stop, guards: [...claims.values()].map(givingUp) };
+}
+
+export function isOfGivenUp(disk: CloudVolume, situation: Situation): boolean {
+  const claim = claimIn(disk);
+  return claim !== undefined && isOverridden(givingUp(claim), situation);
 }

@@ -47,7 +47,8 @@ import {
   machinesOff,
   usedByLost,
 } from './living-cluster.ts';
-import { blockedBy, copiedClaims } from './other-clusters.ts';
+import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp } from './other-clusters.ts';
+import { askAboutPassedMember } from './passed-members.ts';
 import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import {
   claimsBeside,
@@ -202,13 +203,14 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   );
   const used = takenTwice(found) ?? usedAlready(found, seen.over);
   if (used) return used;
-  const foreign = foreignDisks(found, seen);
-  if (foreign.length > 0) return blockedBy(foreign, given, situation);
+  const foreign = foreignDisks(found, seen, situation);
+  if (foreign.length > 0) return mayGiveUp(blockedBy(foreign, given, situation), foreign, seen.survey);
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
   if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
   const disks = options.map(({ match, only }) => ({ claim: match.claim, disk: (only?.disk ?? match.own?.cloud)?.id }));
-  const replaced = askAboutCopy(disks, seen.replacements);
-  if (replaced) return replaced;
+  const passed = options.flatMap(({ match, only }) => (only ? [] : match));
+  const doubt = askAboutCopy(disks, seen.replacements) ?? askAboutPassedMember(given, passed, seen, situation);
+  if (doubt) return doubt;
   const moved = movedAwayText(
     options.map(({ match }) => match),
     seen.movedAway,
@@ -314,6 +316,7 @@ function lostText(found: readonly Found[], { cloud }: Survey): string {
 function foreignDisks(
   found: readonly Found[],
   { survey: { cloud, volumes }, expected, dumped, copied }: Seen,
+  situation: Situation,
 ): CloudVolume[] {
   const unclear = found.flatMap(({ match, bare: { disk, dump } }) =>
     disk && !dump && match.claim.chosen === undefined && cloud?.unclear?.includes(disk.id) ? [disk] : [],
@@ -328,7 +331,9 @@ function foreignDisks(
     ),
   );
   const elsewhere = (cloud?.elsewhere ?? []).filter((disk) => missing.has(claimIn(disk)?.name ?? ''));
-  return [...unclear, ...elsewhere].filter(({ clusters }) => clusters.length > 0);
+  return [...unclear, ...elsewhere.filter((disk) => !isOfGivenUp(disk, situation))].filter(
+    ({ clusters }) => clusters.length > 0,
+  );
 }
 
 function manifestOf(
