@@ -123,7 +123,8 @@ function assertNewImpact(run: string, opened: RunOpened, { impactAt }: GivenImpa
     {
       nextSteps: [
         'leave --incident-start out; which volume is right, --choose says',
-        `or begin anew: drctl run ${opened.runbook.name} --target ${opened.target.name} --incident-start TIME`,
+        `or end this run: drctl abort ${run} --because REASON`,
+        `then begin anew, with the same parameters: drctl run ${opened.runbook.name} --target ${opened.target.name} --incident-start TIME`,
       ],
     },
   );

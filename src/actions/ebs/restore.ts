@@ -56,7 +56,7 @@ import {
 } from './restored-by-others.ts';
 import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
-import { archiveText, expiryText, lateText, membersText, sinceText, unsaidText } from './snapshot-notes.ts';
+import { archiveText, expiryText, lateText, membersText, olderText, sinceText, unsaidText } from './snapshot-notes.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
 interface Seen extends OthersSeen {
@@ -240,6 +240,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const unsaid = [
     ...archiveText(claims, seen.objects),
     ...(snapshots.some(({ isCopied }) => isCopied) ? sinceText(snapshots) : []),
+    ...olderText(snapshots, seen.snapshots),
     ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
     ...guessed,
@@ -314,6 +315,7 @@ function lookThrough(seen: Seen, situation: Situation) {
     ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])]),
     ...archiveText(restored, seen.objects),
     ...passedOverTexts(others, situation),
+    ...olderText(used, seen.snapshots),
     ...unsaidText(used),
     ...matches.flatMap((match) => newerText(match, about(match).snapshots, situation)),
   ];

@@ -1,9 +1,11 @@
+import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { BACKUP_TAG } from '../velero/copied-disks.ts';
+import { newestOfEach } from './choose-snapshot.ts';
 
 /** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */
 export function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation): string[] {
@@ -14,6 +16,20 @@ export function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation
         `${which} taken after the incident start. If data was damaged by then, say no and name an older snapshot: --choose NAMESPACE/CLAIM=SNAPSHOT`,
       ]
     : [];
+}
+
+/** A person may choose an older snapshot on purpose, or paste the wrong id. `all` are those of the namespace. */
+export function olderText(used: readonly CloudSnapshot[], all: readonly OwnedSnapshot[]): string[] {
+  const usable = all
+    .map(({ snapshot }) => snapshot)
+    .filter(({ state, isCopied }) => state === 'completed' && !isCopied);
+  const newest = new Map(newestOfEach(usable).map((one) => [one.volumeId, one]));
+  const [first, ...more] = used.flatMap(({ id, volumeId, startTime }) => {
+    const other = newest.get(volumeId);
+    const isNewer = other && Date.parse(other.startTime) > Date.parse(startTime);
+    return isNewer ? `${other.id} is a newer snapshot of the same disk than ${id}` : [];
+  });
+  return first === undefined ? [] : [`${first}${more.length === 0 ? '' : ` (and ${more.length} more like it)`}`];
 }
 
 /** Staging may have claims of the same names, and often neither cluster's tags say whose they are. */

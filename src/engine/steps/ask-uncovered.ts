@@ -150,7 +150,7 @@ function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | unde
     return `${planned.title}? The plan that you approved did not show this: ${counted(verdict.changes.length, 'change')}`;
   return verdict.why === 'riskier'
     ? `${planned.title}? ${chosen ? `User ${chosen.answered.answer.by} chose "${chosen.answered.answer.value}": ${chosen.means}` : 'Only now is it known what that changes'}`
-    : `${planned.title}? It has changed since you approved it, in the plan or in a question. New or different: ${verdict.changes.length} of its ${counted(changesOf(planned).length, 'change')}. ${deedsOf(
+    : `${planned.title}? It has changed since you first approved it. New or different: ${verdict.changes.length} of its ${counted(changesOf(planned).length, 'change')}. ${deedsOf(
         verdict.changes,
       )
         .slice(0, 2)

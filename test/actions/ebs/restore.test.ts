@@ -38,6 +38,14 @@ describe('ebs/restore', () => {
     expect(planned).toMatchObject({ lost: expect.stringContaining('2026-11-20T03:00Z') as string });
   });
 
+  it('names the newer snapshot where a person chooses an older one', async () => {
+    const chosen = { ...IMPACT, choices: { 'shop/data-kafka-0': 'snap-old' } };
+    expect(await planWith({}, chosen)).toMatchObject({
+      lost: expect.stringContaining('snap-new is a newer') as string,
+    });
+    expect(JSON.stringify(await planWith({}))).not.toContain('is a newer');
+  });
+
   it('asks for the same volume each time, until it shows', async () => {
     const [first, again] = [changesIn(await planWith({})), changesIn(await planWith({}))];
     expect(first).toEqual(again);
