@@ -18,6 +18,11 @@ export function doubtsAbout(
   return [
     chosenNewText(matches, situation),
     ofOtherClaimText(matches),
+    firstOf(
+      matches.flatMap(({ claim: { namespace, name, from } }) =>
+        from === undefined ? [] : `claim ${namespace}/${name} gets the volume of claim ${from}`,
+      ),
+    ),
     ofOlderSnapshotText(matches, snapshots, situation),
   ];
 }
@@ -28,10 +33,9 @@ function ofOtherClaimText(matches: Matches): string | undefined {
     Number(memberEndOf(claim.name)?.end === memberEndOf(own?.cloud?.madeFor.name ?? '')?.end);
   // only the first is shown, and the disk of another member is the likeliest slip
   const texts = matches
+    .filter(({ claim }) => claim.from === undefined)
     .toSorted((a, b) => keepsEnd(a) - keepsEnd(b))
     .flatMap(({ claim, own }) => {
-      if (claim.from !== undefined)
-        return `claim ${claim.namespace}/${claim.name} gets the volume of claim ${claim.from}`;
       const { id, madeFor } = own?.cloud ?? {};
       const isOther = claim.chosen !== undefined && madeFor?.name !== undefined && madeFor.name !== claim.name;
       return isOther
