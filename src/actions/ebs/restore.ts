@@ -6,7 +6,7 @@ import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
 import { isRestoredByStep } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
-import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
+import { untriedText } from '../../inventory/operators/index.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
 import { isClone, isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -40,6 +40,7 @@ import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
 import { onceOnly, waitForNew } from './new-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
+import { withoutReplaced } from './replaced-members.ts';
 import {
   blockedByOrphans,
   blockedByUnread,
@@ -110,7 +111,11 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const { claims, objects } = await wantedClaims(given, world, situation, (databases, manifests) => {
     const dumped = [...claimsByContent(manifests).values()].filter((one) => one.namespace === given.namespace);
     const names = [...copied, ...dumped.map(({ name }) => name)];
-    return Promise.resolve(names.filter((name) => !isReplacedMember(name, databases, left)));
+    const sources = { survey: seen, pvs, dumped: dumpedClaimsIn(manifests, given.namespace), snapshots };
+    const claimOf = (name: string) => ({ namespace: given.namespace, name });
+    return withoutReplaced(names, { databases, left }, (some) =>
+      holdersOf(some.map(claimOf), sources, world.cloud, situation),
+    );
   });
   const expected = only ? claims.filter(({ name }) => only.includes(name)) : claims;
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
@@ -177,16 +182,6 @@ function disksIn({ cloud, volumes }: Survey, counts: (disk: CloudVolume) => bool
       return name === undefined ? [] : [[name, disk] as const];
     }),
   );
-}
-
-/** An operator replaces members, and snapshots of the earlier ones stay. Where another member has its disk, the operator copies from that. */
-function isReplacedMember(claim: string, databases: readonly KubeObject[], left: readonly string[]): boolean {
-  return databases.some((database) => {
-    const operator = operatorOf(database);
-    if (!operator?.adoption || !operator.marksOf(database, claim)) return false;
-    const members = left.filter((name) => operator.marksOf(database, name)).map(operator.adoption.memberOf);
-    return members.length > 0 && !members.includes(operator.adoption.memberOf(claim));
-  });
 }
 
 interface Found {

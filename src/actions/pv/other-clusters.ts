@@ -1,5 +1,6 @@
 import { snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
+import { missingMembersOf } from '../../inventory/operators/members.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
@@ -8,6 +9,7 @@ import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { snapshotsOf } from '../next.ts';
 import { givingUp } from './blocked-claims.ts';
+import { isOfDatabase } from './wanted-claims.ts';
 
 /** Claims that `ebs/restore` can bring back from a snapshot of the target's own. Asked only where another cluster has disks for the namespace. */
 export async function copiedClaims(
@@ -19,6 +21,24 @@ export async function copiedClaims(
   if ((cloud?.elsewhere ?? []).length === 0) return [];
   const found = await snapshotsOfNamespace(namespace, volumes, world, situation);
   return found.flatMap(({ snapshot, owner }) => (owner.is === 'target' ? (claimIn(snapshot)?.name ?? []) : []));
+}
+
+/**
+ * Names of the claims that disks were made for. A disk keeps its tag when it moves to another cluster, so the disks of other clusters
+ * count too. They do not for a database that has all its members without them, or none: pv/rebind asks about that one.
+ */
+export function taggedClaims(
+  { cloud, volumes }: Survey,
+  copied: readonly string[],
+  { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
+): string[] {
+  const namesOf = (disks: readonly CloudVolume[] = []) => disks.flatMap((disk) => claimIn(disk)?.name ?? []);
+  const own = namesOf(cloud?.volumes);
+  const known = [...own, ...copied, ...volumes.flatMap(({ claim }) => claim?.name ?? [])];
+  const settled = databases.filter(
+    (one) => missingMembersOf(one, known, objects) === 0 || !known.some((name) => isOfDatabase(name, [one])),
+  );
+  return [...own, ...namesOf(cloud?.elsewhere).filter((name) => !isOfDatabase(name, settled))];
 }
 
 interface Seen {
@@ -59,6 +79,7 @@ export function blockedBy(
     next: [
       snapshotsOf(namespace),
       `if you find the right disk, or a snapshot: --choose ${namespace}/${claim}=ID`,
+      `if ${lost} had taken over disks of ${names.join(' or ')}, and that is gone too: ${[...(cluster?.lost ?? []), name].map((one) => `--lost-cluster ${one}`).join(' ')}`,
       `only if ${lost} was a mistake, and ALL claims are to get the data of ${names.join(' or ')}: --lost-cluster ${name}`,
     ],
     lasting: true,

@@ -4,15 +4,11 @@ import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
+import { missingMembersOf } from '../../inventory/operators/members.ts';
 import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
-import type { Planned } from '../../model/action.ts';
-import { groupOf } from '../../model/object-ref.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
-import type { Evidence } from '../../model/question.ts';
-import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { snapshotsOf } from '../next.ts';
 import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
@@ -23,6 +19,10 @@ export interface Adopted {
   readonly adoption: Adoption;
   readonly claims: readonly string[];
   readonly members: readonly string[];
+  /** How many more members its manifest asks for. Any of them may have been the primary. */
+  readonly missing: number;
+  /** Members without a volume of which there are snapshots. */
+  readonly copied: readonly string[];
   /** Of several members. Absent: nobody knows it. */
   readonly primary?: string;
   /** One that is called the primary, and is none of the members: no volume of it was found. */
@@ -51,7 +51,8 @@ export function adoptedOf(known: Known): Adopted[] {
   return OPERATORS.flatMap((operator) => {
     const { adoption } = operator;
     if (!adoption) return [];
-    const said = databases.filter((one) => operatorOf(one) === operator).map(({ metadata }) => metadata.name);
+    const described = databases.filter((one) => operatorOf(one) === operator);
+    const said = described.map(({ metadata }) => metadata.name);
     const labelled = [...all.map(({ labels }) => labels), ...marked].flatMap(
       (labels) => labels?.[adoption.database] ?? [],
     );
@@ -61,26 +62,29 @@ export function adoptedOf(known: Known): Adopted[] {
       const members = claims
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
         .toSorted();
+      const own = described.filter(({ metadata }) => metadata.name === name);
       const found = {
         name,
         operator,
         adoption,
         claims: claims.map((claim) => claim.name),
         members,
+        missing: Math.max(0, ...own.map((one) => missingMembersOf(one, members))),
+        copied: [...(known.copied?.keys() ?? [])].filter(
+          (one) => isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one),
+        ),
         by: 'nobody',
       };
       const said = primaryOf(found, known);
-      const isClear = members.length === 0 || (members.length === 1 && said.absent === undefined);
+      const isClear = members.length === 0 || (members.length + found.missing === 1 && said.absent === undefined);
       return claims.length === 0 ? [] : [isClear ? found : { ...found, ...said }];
     });
   });
 }
 
 /** What a person says counts first, then what the manifests say of the time before, then claims that are on their old volumes. Nothing is guessed. */
-function primaryOf(
-  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
-  known: Known,
-): Pick<Adopted, 'primary' | 'absent' | 'by'> {
+function primaryOf(database: Adopted, known: Known): Pick<Adopted, 'primary' | 'absent' | 'by'> {
+  const { name, operator, adoption, claims, members } = database;
   const isOwn = (claim: { readonly name: string }): boolean => claims.includes(claim.name);
   // who makes a claim by hand may copy its role from any old dump
   const live = known.matches
@@ -91,11 +95,11 @@ function primaryOf(
     'a person': known.all.some((one) => one.name === name && one.chosen !== undefined)
       ? []
       : (known.chosen[name] ?? []),
-    'the manifests': dumpedPrimaries({ name, operator, adoption, claims, members }, known),
+    'the manifests': dumpedPrimaries(database, known),
     'its claims': primariesIn(live.filter(isOwn), adoption),
   };
   const [by, names] = Object.entries(said).find(([, found]) => found.length > 0) ?? ['nobody', []];
-  const later = names.length === 0 ? copiedLast({ name, operator, adoption, members }, known) : undefined;
+  const later = names.length === 0 ? copiedLast(database, known) : undefined;
   if (later !== undefined) return { by: BY_SNAPSHOTS, absent: later };
   const [primary, ...others] = new Set([names].flat());
   if (primary === undefined || others.length > 0 || !isOf(name, primary, operator)) return { by };
@@ -107,7 +111,7 @@ function primaryOf(
  * of date: it lacks a member, or a person had to choose the volume of its primary. In a switchover, a dump names two.
  */
 function dumpedPrimaries(
-  { name, operator, adoption, claims, members }: Omit<Adopted, 'by'>,
+  { name, operator, adoption, claims, members }: Adopted,
   { all, databases, impactAt }: Known,
 ): string[] {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
@@ -130,11 +134,11 @@ function dumpedPrimaries(
   return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
 }
 
-const BY_SNAPSHOTS = 'its snapshots';
+export const BY_SNAPSHOTS = 'its snapshots';
 
 /** A member without a volume whose snapshot is newer than those of all that have one. These may be left from an earlier time. */
 function copiedLast(
-  { name, operator, adoption, members }: Pick<Adopted, 'name' | 'operator' | 'adoption' | 'members'>,
+  { name, operator, adoption, members }: Adopted,
   { copied = new Map<string, string>() }: Known,
 ): string | undefined {
   const own = [...copied]
@@ -173,7 +177,8 @@ function isOf(database: string, claim: string, { versions, kind, marksOf }: Oper
   return marksOf({ apiVersion: versions[0], kind, metadata: { name: database } }, claim) !== undefined;
 }
 
-function primariesIn(
+/** The members that the labels of these claims call the primary. */
+export function primariesIn(
   claims: readonly Pick<ExpectedClaim, 'name' | 'labels'>[],
   { role, memberOf }: Adoption,
 ): string[] {
@@ -193,180 +198,4 @@ export function withRoles(matches: readonly Match[], databases: readonly Adopted
     const roles = Object.fromEntries(found.adoption.role.map((key) => [key, role]));
     return { ...match, claim: { ...claim, labels: { ...claim.labels, ...roles } } };
   });
-}
-
-/** Of these, databases whose claims are still to be made. */
-function openOf(matches: readonly Match[], databases: readonly Adopted[]): Adopted[] {
-  const open = matches.filter((match) => !isOnOwnVolume(match)).map(({ claim }) => claim.name);
-  return databases.filter(({ claims }) => claims.some((name) => open.includes(name)));
-}
-
-/**
- * Blocked where the resource of a database is there before its claims: the operator would begin an empty database on the old volume of
- * a claim that it does not know (fact 79). `running`: names of those that are there.
- */
-export function tooLate(
-  namespace: string,
-  matches: readonly Match[],
-  databases: readonly Adopted[],
-  running: readonly string[],
-): Planned | undefined {
-  const there = openOf(matches, databases).find(({ name }) => running.includes(name));
-  if (!there) return undefined;
-  const { name, operator } = there;
-  const { kind, versions } = operator;
-  const resource = `${operator.resource}.${groupOf(versions[0])}`;
-  return {
-    effect: 'blocked',
-    because: `${kind} ${namespace}/${name} is there already. Its operator takes over claims only while that is new, and may begin an empty database on their old volumes`,
-    next: [
-      `if it runs with its data: leave it, its operator replaces members itself`,
-      `if it is the old one, write down its primary first. drctl asks for it later: ${commandLine(['kubectl', '-n', namespace, 'get', resource, name, '-o', 'yaml'])}`,
-      `if it began empty, or has lost all its claims: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
-    ],
-    lasting: true,
-  };
-}
-
-/** Blocked until a person says which member was the primary; undefined where all is known. `running`: names of the databases that are there. */
-export function askPrimary(
-  namespace: string,
-  matches: readonly Match[],
-  databases: readonly Adopted[],
-  running: readonly string[],
-): Planned | undefined {
-  const open = openOf(matches, databases);
-  const unclear = databases
-    .filter((one) => open.includes(one) || !running.includes(one.name))
-    .find(({ members, primary, absent }) => absent !== undefined || (members.length > 1 && primary === undefined));
-  if (!unclear) return undefined;
-  const { name, claims, adoption } = unclear;
-  const rows = matches
-    .filter(({ claim }) => claims.includes(claim.name))
-    .map(({ claim, own }) => [
-      adoption.memberOf(claim.name),
-      claim.name,
-      own?.cloud?.id ?? own?.pv.handle ?? '?',
-      own?.pv.capacity ?? '?',
-      own?.cloud?.createTime ?? own?.pv.createdAt ?? '?',
-      own?.pv.phaseSince ?? '?',
-    ]);
-  return {
-    effect: 'blocked',
-    ...questionOf(namespace, unclear),
-    lasting: true,
-    evidence: [
-      {
-        title: `Members of ${namespace}/${name}. No volume tells which one was the primary`,
-        columns: ['member', 'claim', 'volume', 'size', 'made', 'in no use since'],
-        rows,
-      },
-    ],
-  };
-}
-
-/**
- * Blocked where a person or a dump names the primary, and the claims have other roles. The operator goes by the claims. Once it runs, it
- * moves the role itself. `running`: names of the databases that are there.
- */
-export function otherPrimary(
-  namespace: string,
-  matches: readonly Match[],
-  databases: readonly Adopted[],
-  running: readonly string[],
-): Planned | undefined {
-  for (const { name, by, primary, claims, adoption } of databases) {
-    const made = matches.filter(isOnOwnVolume).flatMap(({ live }) => (live && claims.includes(live.name) ? live : []));
-    const isRight = ({ name: claim }: { readonly name: string }): boolean => adoption.memberOf(claim) === primary;
-    const roleOf = (claim: (typeof made)[number]): string => (isRight(claim) ? 'primary' : 'replica');
-    const wrong = made.filter((claim) => primariesIn([claim], adoption).length > 0 !== isRight(claim));
-    if (primary === undefined || running.includes(name) || wrong.length === 0) continue;
-    const [labelled = 'MEMBER'] = primariesIn(wrong, adoption);
-    const commands = [...Map.groupBy(wrong, roleOf)].map(([role, some]) =>
-      commandLine([
-        'kubectl',
-        '-n',
-        namespace,
-        'label',
-        '--overwrite',
-        'pvc',
-        ...some.map((one) => one.name),
-        ...adoption.role.map((key) => `${key}=${role}`),
-      ]),
-    );
-    return {
-      effect: 'blocked',
-      because: `${saying(by)} that ${primary} was the primary of database ${namespace}/${name}, and its claims were made with other roles. Its operator goes by the claims`,
-      next: [
-        `if that is right, correct the claims, and resume: ${commands.join(' && ')}`,
-        `if another member was the primary: --choose ${namespace}/${name}=${labelled}`,
-      ],
-      lasting: true,
-    };
-  }
-  return undefined;
-}
-
-/** Possible losses, as sentences: somebody has brought a database back by hand, and it runs with another primary than it had. */
-export function changedPrimaries(
-  matches: readonly Match[],
-  databases: readonly Adopted[],
-  when: Pick<Known, 'impactAt'>,
-): string[] {
-  return databases.flatMap(({ name, claims, adoption, by, absent, primary = absent }) => {
-    const made = matches.flatMap(({ live }) =>
-      live && claims.includes(live.name) && isBoundByHand(live, when) ? live : [],
-    );
-    const [now] = primariesIn(made, adoption);
-    return primary === undefined || now === undefined || now === primary
-      ? []
-      : `Database ${name} runs with ${now} as its primary, and ${saying(by)} that it was ${primary}. What only ${primary} had may be lost`;
-  });
-}
-
-function saying(by: string): string {
-  return by === 'a person' ? 'a person says' : `${by} say`;
-}
-
-/** The primary may be a member of which no volume was found. Then each of the others may lack the newest data. */
-function questionOf(namespace: string, { name, members, absent, by }: Adopted): { because: string; next: string[] } {
-  const database = `${namespace}/${name}`;
-  if (absent === undefined)
-    return {
-      because: `which member of database ${database} was its primary? Its operator would take the last one, which may lack the newest data`,
-      next: [
-        ...members.map((member) => `if ${member} was the primary: --choose ${database}=${member}`),
-        `if it was none of these: --choose ${database}=MEMBER`,
-      ],
-    };
-  return {
-    because: `${by === BY_SNAPSHOTS ? `${absent} may have the newest snapshot` : `${saying(by)} that ${absent} was the primary`} of database ${database}, and drctl has found no volume of that member. The others may lack the newest data`,
-    next: [
-      by === BY_SNAPSHOTS
-        ? snapshotsOf(namespace)
-        : `look for it; it may be under another claim: drctl volumes --namespace ${namespace}`,
-      `if you find its volume, or a snapshot: --choose ${namespace}/${absent}=VOLUME`,
-      `if its volume is not on EC2, add a PersistentVolume for claim ${absent} to the manifests: --accept-definition --because "…"`,
-      ...members.map(
-        (member) => `to go on with ${member}, and without what only ${absent} had: --choose ${database}=${member}`,
-      ),
-    ],
-  };
-}
-
-export function primaryEvidence(databases: readonly Adopted[]): Evidence[] {
-  const rows = databases.flatMap(({ name, primary, by }) => (primary === undefined ? [] : [[name, primary, by]]));
-  return rows.length === 0
-    ? []
-    : [{ title: 'The primary of each database', columns: ['database', 'primary', 'said by'], rows }];
-}
-
-/** For the plan: a dump tells the primary of the day on which it was made. One sentence without a full stop. */
-export function primaryText(namespace: string, databases: readonly Adopted[]): string | undefined {
-  const texts = databases.flatMap(({ name, primary, by }) =>
-    primary === undefined || by !== 'the manifests'
-      ? []
-      : `Member ${primary} was the primary of database ${namespace}/${name} when the manifests were exported. If another member was the last one: --choose ${namespace}/${name}=MEMBER`,
-  );
-  return texts.length === 0 ? undefined : texts.join('. ');
 }

@@ -38,18 +38,15 @@ import {
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { earlierNames, type Moved, withEarlierVolumes } from './moved-claims.ts';
 import { blockedByEmptyDatabase } from './empty-databases.ts';
+import { type Adopted, adoptedOf, lastCopies, withRoles } from './primaries.ts';
 import {
-  type Adopted,
-  adoptedOf,
   askPrimary,
   changedPrimaries,
-  lastCopies,
   otherPrimary,
   primaryEvidence,
   primaryText,
   tooLate,
-  withRoles,
-} from './primaries.ts';
+} from './primary-questions.ts';
 import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';

@@ -47,7 +47,7 @@ import {
   machinesOff,
   usedByLost,
 } from './living-cluster.ts';
-import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp } from './other-clusters.ts';
+import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp, taggedClaims } from './other-clusters.ts';
 import { askAboutPassedMember } from './passed-members.ts';
 import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import {
@@ -129,7 +129,10 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     given,
     world,
     situation,
-    async () => claimsIn(await survey(world, scope)),
+    async (databases, objects) => {
+      const seen = await survey(world, scope);
+      return taggedClaims(seen, await copiedClaims(given.namespace, seen, world, situation), { databases, objects });
+    },
     // a volume is reserved for its claim, whoever makes that
     (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),
   );
@@ -167,11 +170,6 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     off: await machinesOff(seen, world),
     over: pvs.filter((pv) => isDisk(pv) && handles.has(diskOf(pv))),
   };
-}
-
-/** Of the claims that disks were made for. */
-function claimsIn({ cloud }: Survey): string[] {
-  return (cloud?.volumes ?? []).flatMap((disk) => claimIn(disk)?.name ?? []);
 }
 
 interface Found {

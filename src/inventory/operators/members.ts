@@ -1,5 +1,6 @@
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
+import { numberAt } from '../fields.ts';
 import { operatorOf } from './index.ts';
 
 /** Of these claims of a database, those for which its resource has no member or no volume, or among which its operator would pick. */
@@ -59,4 +60,23 @@ export function leaveOutLine(database: KubeObject, claims: readonly string[]): s
   const marks = claims.flatMap((claim) => Object.keys(operatorOf(database)?.marksOf(database, claim)?.labels ?? {}));
   const where = ['kubectl', '-n', database.metadata.namespace ?? '', 'label', 'pvc', ...claims];
   return commandLine([...where, `${LEFT_OUT}=true`, ...[...new Set(marks)].map((key) => `${key}-`)]);
+}
+
+/** How many members its manifest asks for beyond those that have one of these claims. 0 also where the manifest names all claims. */
+export function missingMembersOf(
+  database: KubeObject,
+  claims: readonly string[],
+  beside: readonly KubeObject[] = [],
+): number {
+  const { groupsOf, adoption, marksOf } = operatorOf(database) ?? {};
+  const own = [...new Set(claims)].filter((one) => marksOf?.(database, one));
+  const groups = adoption
+    ? [
+        {
+          wanted: numberAt(database, 'spec', adoption.count) ?? 1,
+          members: own.filter((one) => adoption.memberOf(one) === one),
+        },
+      ]
+    : (groupsOf?.(database, own, beside) ?? []);
+  return groups.reduce((sum, { wanted, members }) => sum + Math.max(0, wanted - members.length), 0);
 }

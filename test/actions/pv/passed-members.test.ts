@@ -13,13 +13,14 @@ const gp3 = {
   provisioner: 'ebs.csi.aws.com',
 };
 const storage = { storageClassName: 'gp3', accessModes: ['ReadWriteOnce'] };
+const after = (...lost: string[]) => ({ cluster: { uid: 'new', servers: [], hasArgocd: false, lost } });
 
 describe.each([
-  ['postgresql.cnpg.io/v1', 'Cluster', { storage: { storageClass: 'gp3' } }, 'db-1', 'db-2'],
+  ['postgresql.cnpg.io/v1', 'Cluster', { instances: 2, storage: { storageClass: 'gp3' } }, 'db-1', 'db-2'],
   [
     'postgres-operator.crunchydata.com/v1',
     'PostgresCluster',
-    { instances: [{ name: 'a', dataVolumeClaimSpec: storage }] },
+    { instances: [{ name: 'a', replicas: 2, dataVolumeClaimSpec: storage }] },
     'db-a-abcd-pgdata',
     'db-a-wxyz-pgdata',
   ],
@@ -44,6 +45,19 @@ describe.each([
     ['two disks', ['vol-1', 'vol-2'].map((id) => ec2VolumeFor(id, member))],
   ])('is not left out where it has %s', async (_, disks) => {
     expect(blockedBecause(await plan(disks))).toContain(`member shop/${member}`);
+  });
+
+  it('is not left out where its disk has the tag of an earlier cluster', async () => {
+    const disks = [ec2VolumeFor('vol-1', member, {}, { KubernetesCluster: 'old' })];
+    expect(blockedBecause(await plan(disks, after('prod')))).toContain('--lost-cluster prod --lost-cluster old');
+    expect(await plan(disks, after('prod', 'old'))).toMatchObject({ items: { length: 2 } });
+  });
+
+  it('is not looked for in staging where no member is missing', async () => {
+    // nothing tells how many members the StatefulSet had, so staging has the same ones
+    const theirs = member.replace(/2|wxyz/, '3333');
+    const disks = [ec2VolumeFor('vol-1', member), ec2VolumeFor('vol-2', theirs, {}, { KubernetesCluster: 'staging' })];
+    expect(await plan(disks, after('prod'))).toMatchObject({ items: { length: 2 } });
   });
 
   it('gets the disk that a person chooses', async () => {
@@ -73,7 +87,7 @@ it('a claim that only staging has a disk for can be given up, and the others com
       pvRebuild,
       { namespace: 'shop', manifests: '/m' },
       { objects: [nodeObject(), gp3], volumes, files },
-      { impactAt: SINCE, cluster: { uid: 'new', servers: [], hasArgocd: false, lost: ['prod'] }, ...more },
+      { impactAt: SINCE, ...after('prod'), ...more },
     );
   const guard = givingUp({ namespace: 'shop', name: 'b' });
   expect(await plan()).toMatchObject({ effect: 'blocked', guards: [guard] });

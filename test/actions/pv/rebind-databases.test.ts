@@ -14,6 +14,7 @@ import {
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const CLUSTER = 'apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: orders}\nspec: {instances: 3}\n';
+const SINGLE = CLUSTER.replace('instances: 3', 'instances: 1');
 
 /** Volumes that wait for claims of these names, each with its disk. */
 function waiting(
@@ -122,7 +123,7 @@ describe('pv/rebind makes the claims of a CloudNativePG database that its manife
   });
 
   it('without a question for one member', async () => {
-    const claims = await claimsIn(plan(CLUSTER, ['orders-1', 'orders-1-tbs-old']));
+    const claims = await claimsIn(plan(SINGLE, ['orders-1', 'orders-1-tbs-old']));
     expect(claims['orders-1']?.labels).toEqual({
       'cnpg.io/cluster': 'orders',
       'cnpg.io/instanceName': 'orders-1',
@@ -133,7 +134,7 @@ describe('pv/rebind makes the claims of a CloudNativePG database that its manife
   it('and not those of members that were replaced before the disaster', async () => {
     const left = waiting(['orders-1'], '2026-06-01T00:00:00Z');
     const inUse = waiting(['orders-4'], '2026-11-20T10:00:00Z');
-    const files = [{ path: '/runbooks/m/all.yaml', text: CLUSTER }];
+    const files = [{ path: '/runbooks/m/all.yaml', text: SINGLE }];
     const objects = [namespaceObject(), nodeObject(), ...left.objects, ...inUse.objects];
     const still = { objects, volumes: [...left.volumes, ...inUse.volumes], files };
     const planned = await planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, still, {
@@ -148,11 +149,11 @@ describe('pv/rebind makes the claims of a CloudNativePG database that its manife
       kind: 'Cluster',
       metadata: { name: 'orders', namespace: 'shop' },
     };
-    const text = blockedBecause(await plan(CLUSTER, ['orders-1'], { objects: [cluster] }));
+    const text = blockedBecause(await plan(SINGLE, ['orders-1'], { objects: [cluster] }));
     expect(text).toContain('Cluster shop/orders is there already');
     expect(text).toContain('kubectl -n shop delete clusters.postgresql.cnpg.io orders');
     const leaving = { ...cluster, metadata: { ...cluster.metadata, deletionTimestamp: '2026-11-20T10:00:00Z' } };
-    expect(await plan(CLUSTER, ['orders-1'], { objects: [leaving] })).toMatchObject({ effect: 'changes' });
+    expect(await plan(SINGLE, ['orders-1'], { objects: [leaving] })).toMatchObject({ effect: 'changes' });
   });
 
   it('and none that the operator has, or has had: it replaces members itself', async () => {
@@ -167,7 +168,7 @@ describe('pv/rebind makes the claims of a CloudNativePG database that its manife
       phase: 'Bound',
     });
     const { objects, volumes } = waiting(['orders-1']);
-    const files = [{ path: '/runbooks/m/all.yaml', text: CLUSTER }];
+    const files = [{ path: '/runbooks/m/all.yaml', text: SINGLE }];
     const still = {
       objects: [namespaceObject(), nodeObject(), live, bound, ...objects],
       volumes: [...volumes, ec2VolumeFor('vol-4', 'orders-4')],
@@ -305,7 +306,7 @@ it('offers volumes whose claimRef is gone by the tags of their disks, and takes 
       pvObject({ name: 'free', handle: 'vol-2', claim: undefined, phase: 'Available' }),
     ],
     volumes: [ec2VolumeFor('vol-2', 'orders-2')],
-    files: [{ path: '/runbooks/m/all.yaml', text: CLUSTER }],
+    files: [{ path: '/runbooks/m/all.yaml', text: SINGLE }],
   };
   const input = { namespace: 'shop', manifests: 'm' };
   expect(blockedBecause(await planIn(pvRebind, input, still))).toContain('--choose shop/orders-2=free');
@@ -382,4 +383,18 @@ it('a primary that is named after the claims were made is not passed by', async 
   expect((await choosing('orders-1')).effect).toBe('satisfied');
   expect(blockedBecause(await choosing('orders-2'))).toMatch(/orders-1 role=replica.*orders-2 role=primary/);
   expect(blockedBecause(await choosing('orders-7'))).toContain('no volume of that member');
+});
+
+describe.each([[['orders-2']], [['orders-2', 'orders-3']]])('of three members only %j have a volume', (found) => {
+  it('pv/rebind says so, and asks for the primary', async () => {
+    expect(blockedBecause(await plan(CLUSTER, found))).toContain(`only ${found.length} of its 3 members`);
+  });
+
+  it.each([
+    ['a person', CLUSTER, { 'shop/orders': 'orders-2' }],
+    ['a dump', `${CLUSTER}---\n${dumped('orders-2', 'primary')}`, {}],
+  ])('%s names the primary, and its claim says so', async (_, manifests, choices) => {
+    const claims = await claimsIn(plan(manifests, found, { situation: { choices } }));
+    expect(claims['orders-2']?.labels).toMatchObject({ 'cnpg.io/instanceRole': 'primary' });
+  });
 });

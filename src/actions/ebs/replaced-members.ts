@@ -1,0 +1,32 @@
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { missingMembersOf } from '../../inventory/operators/members.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+import type { Holders } from './holders.ts';
+
+/**
+ * Of the claims that have snapshots, those that are to come back. `left` are the claims that have a disk. A member that seems replaced
+ * stays if its database lacks one, and `follow` leads from its snapshots to a disk: it may have been moved there.
+ */
+export async function withoutReplaced(
+  copied: readonly string[],
+  { databases, left }: { readonly databases: readonly KubeObject[]; readonly left: readonly string[] },
+  follow: (claims: readonly string[]) => Promise<readonly Holders[]>,
+): Promise<string[]> {
+  const names = [...new Set(copied)];
+  const short = databases.filter((one) => missingMembersOf(one, left) > 0);
+  const found = await follow(names.filter((name) => isReplacedMember(name, short, left)));
+  const moved = found.flatMap(({ claim, all }) =>
+    all.some(({ by }) => by === 'copy' || by === 'snapshot') ? claim.name : [],
+  );
+  return names.filter((name) => moved.includes(name) || !isReplacedMember(name, databases, left));
+}
+
+/** An operator replaces members, and snapshots of the earlier ones stay. Where another member has its disk, the operator copies from that. */
+function isReplacedMember(claim: string, databases: readonly KubeObject[], left: readonly string[]): boolean {
+  return databases.some((database) => {
+    const operator = operatorOf(database);
+    if (!operator?.adoption || !operator.marksOf(database, claim)) return false;
+    const members = left.filter((name) => operator.marksOf(database, name)).map(operator.adoption.memberOf);
+    return members.length > 0 && !members.includes(operator.adoption.memberOf(claim));
+  });
+}
