@@ -1,5 +1,6 @@
 import { KINDS } from '../changes/index.ts';
 import { fieldOf } from '../inventory/fields.ts';
+import { operatorOf } from '../inventory/operators/index.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { inPlace } from '../model/in-context.ts';
 import { commandLine, quoted } from '../model/quote.ts';
@@ -126,6 +127,7 @@ function switchedOf(performed: readonly Performed[], opened: RunState['opened'])
       // the journal says what the run wrote: somebody may have changed it since
       what: `${last.name} was set to ${shown(last.after)}, from ${shown(first.before)}`,
       step,
+      ...(pausesOperator(last) && { off: `the operator of ${last.object.name}` }),
       ...(last.off !== undefined && { off: last.off, ...(last.isUnmarked && { isUnmarked: true }) }),
       takeBack:
         last.needsUndo && run !== undefined
@@ -142,6 +144,13 @@ function switchedOf(performed: readonly Performed[], opened: RunState['opened'])
           ? 'look first: Argo CD, Flux or a person may have set it back already'
           : `if you undo it: ${last.mind}`,
     }));
+}
+
+/** The switch is the field that pauses the operator, or drctl's note of that field. */
+function pausesOperator({ object: { apiVersion = '', kind }, path, after }: Switch): boolean {
+  const pause = operatorOf({ apiVersion, kind })?.pause;
+  if (!pause) return false;
+  return path.at(-1) === HOLD_NOTES.field ? after !== null : path.at(-1) === pause.field && after === pause.value;
 }
 
 /** Only `end-protection` has Argo CD compare before it syncs again. `drctl status` prints that command, with its namespace. */

@@ -1,9 +1,13 @@
 import { expect, it } from 'vitest';
+import { pauseOwner, resumeOwner } from '../../src/actions/set-owners.ts';
 import { resultText } from '../../src/cli/render/result.ts';
+import { statusText } from '../../src/cli/render/status.ts';
 import { unfinishedLines, waitingTexts } from '../../src/cli/render/unfinished.ts';
+import { pausableIn } from '../../src/inventory/operators/pausable.ts';
 import { foldRun } from '../../src/journal/fold.ts';
 import { titleOfStep } from '../../src/journal/step-title.ts';
 import type { Change } from '../../src/model/change.ts';
+import { digestOf } from '../../src/model/digest.ts';
 import type { JournalEvent } from '../../src/model/journal.ts';
 import type { Json } from '../../src/model/json.ts';
 import { begun, ended, linesOf, opened, retain } from './samples.ts';
@@ -82,4 +86,61 @@ it('a paused run names what it has switched off, and not what it has switched on
   expect(resultText(paused, { width: 80, colour: false })).toContain(
     'STILL OFF By this run, unless started again since: Argo CD sync, backups, tasks.',
   );
+});
+
+function lastScreen(...events: readonly JournalEvent[]): string {
+  const state = after({ type: 'step.began', step: 'aside', when: true }, ...events, {
+    type: 'run.paused',
+    because: 'no',
+    waitingFor: [],
+  });
+  const paused = { run: 'r1', outcome: 'paused', exit: 'paused', because: 'no', waitingFor: [], state } as const;
+  return resultText(paused, { width: 100, colour: false });
+}
+
+it.each([
+  ['acid.zalan.do/v1', 'postgresql'],
+  ['postgres-operator.crunchydata.com/v1', 'PostgresCluster'],
+  ['elasticsearch.k8s.elastic.co/v1', 'Elasticsearch'],
+])('a paused run names the operator of %s while it is paused', (apiVersion, kind) => {
+  const owners = [pausableIn({ apiVersion, kind, metadata: { name: 'db', namespace: 'shop' } }) ?? []].flat();
+  const events = owners
+    .flatMap((one) => [...pauseOwner(one, 'cluster'), ...resumeOwner(one, 'cluster')])
+    .flatMap((change, at) => [begun('aside', `c${at}`, change), ended('aside', `c${at}`)]);
+  expect(lastScreen(...events.slice(0, 2))).toMatch(/STILL OFF .*the operator of db\./);
+  expect(lastScreen(...events)).not.toContain('STILL OFF');
+});
+
+it('a step whose change was refused has begun', () => {
+  const text = lastScreen(begun('aside', 'a', retain('pv-1')), ended('aside', 'a', 'not-performed'));
+  expect(text).toContain('NOT DONE  Delete the new claims: it was tried');
+  expect(text).not.toContain('NOT BEGUN');
+});
+
+it('NOT PROVEN tells the known losses before a person accepts it', () => {
+  const text = lastScreen(
+    { type: 'step.ended', step: 'aside', end: 'done', because: '', lost: 'db-0 has older data' },
+    { type: 'run.proved', findings: [{ state: 'bad', text: 'no pod runs' }] },
+  );
+  expect(text).toMatch(/^NOT PROVEN[^]*\nLOST +db-0 has older data/);
+});
+
+it('a run waits for a to-do only when no other step works', () => {
+  const question = { id: 'q', kind: 'task', step: 'look', subject: digestOf('q'), text: 'Read', choices: [] } as const;
+  const driver = { account: 'alice', host: 'h', boot: 'b', pid: 7, processStart: '1', since: '' };
+  const held = { driver, renewedAt: '2026-11-21T03:39:50.000Z', gone: false };
+  const status = (...more: JournalEvent[]): string =>
+    statusText(
+      'r1',
+      after({ type: 'step.began', step: 'look', when: true }, { type: 'question.asked', question }, ...more),
+      held,
+      { now: Date.parse(held.renewedAt), width: 100, colour: false },
+    );
+  expect(status()).toMatch(/^WAITS FOR YOU/);
+  const text = status(
+    { type: 'step.began', step: 'quorum', when: true, keys: ['shop'] },
+    { type: 'step.began', step: 'quorum[shop]', when: true },
+  );
+  expect(text).toMatch(/^RUNNING/);
+  expect(text.match(/Wait for the quorum/g)).toHaveLength(1);
 });

@@ -119,7 +119,8 @@ function proofOf(state: RunState, width: number): string[] {
 
 /** Beside the verdict, also where there is none. */
 function lostTexts(state: RunState): string[] {
-  if (!isOver(state)) return [];
+  // who accepts what is not proven must know the losses before
+  if (!isOver(state)) return isUnproven(state) ? lostIn(state) : [];
   const lost = lostIn(state);
   return lost.length === 0 && state.proof ? [withoutKnownLoss(state.proof.findings)] : lost;
 }

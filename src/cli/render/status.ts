@@ -81,7 +81,8 @@ function headOf(state: RunState, held: RunDriver | undefined): string {
   if (isInterrupted(state, held)) return 'INTERRUPTED';
   // a to-do that is left open is not why a run has paused after a no
   const isDeclined = state.answers.at(-1)?.answer.value === 'no' && state.outcome === 'paused';
-  const open = state.openQuestions.filter(({ question }) => !isDeclined || question.kind !== 'task');
+  const isWorking = state.outcome === 'running' && workingSteps(state).some((step) => !hasEnded(step));
+  const open = state.openQuestions.filter(({ question }) => !(isDeclined || isWorking) || question.kind !== 'task');
   return open.length > 0 ? 'WAITS FOR YOU' : outcomeText(state).toUpperCase();
 }
 
@@ -119,18 +120,21 @@ export function lostTexts(steps: readonly StepState[]): string[] {
 }
 
 /** What has begun and not ended; what waits for a person stands among the questions. */
+function workingSteps({ steps, openQuestions }: RunState): StepState[] {
+  const asked = openQuestions.map(({ question }) => question.step);
+  // a step that runs once for each of a list is told by its keys
+  return Object.values(steps).filter(
+    (step) => step.regressed !== undefined || (!hasEnded(step) && step.keys === undefined && !asked.includes(step.id)),
+  );
+}
+
 function nowTexts(state: RunState, now: number): string[] {
-  const { steps, openQuestions } = state;
-  // a step for each of a list waits with its member
-  const asked = openQuestions.flatMap(({ question: { step = '' } }) => [step, step.split('[')[0]]);
-  return Object.values(steps)
-    .filter((step) => step.regressed !== undefined || (!hasEnded(step) && !asked.includes(step.id)))
-    .map((step) => {
-      const because = step.regressed ?? step.because;
-      const changed = step.regressed === undefined ? '' : ', CHANGED SINCE IT WAS DONE';
-      const took = sinceText(step.startedAt, now);
-      return `${titleOfStep(state, step.id)}${changed}, begun ${took} ago${because === '' ? '' : `: ${because}`}`;
-    });
+  return workingSteps(state).map((step) => {
+    const because = step.regressed ?? step.because;
+    const changed = step.regressed === undefined ? '' : ', CHANGED SINCE IT WAS DONE';
+    const took = sinceText(step.startedAt, now);
+    return `${titleOfStep(state, step.id)}${changed}, begun ${took} ago${because === '' ? '' : `: ${because}`}`;
+  });
 }
 
 /** The title of a step reads as if it had happened. */

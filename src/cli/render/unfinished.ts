@@ -1,7 +1,7 @@
 import { doneChanges, hasEnded, lostChanges, type RunState, type StepState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { numberAt } from '../../inventory/fields.ts';
-import type { Change } from '../../model/change.ts';
+import { type Change, isTask } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { UNDONE } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
@@ -26,8 +26,13 @@ export function unfinishedLines(state: RunState, width: number): string[] {
         : `: ${farText(step)}. A resume does the rest that was approved without asking again. If a deletion was approved, it does that too`,
     ),
     ...about(
+      'NOT DONE',
+      (step) => isUnchanged(state, step) && wasTried(step),
+      () => ': it was tried, without success',
+    ),
+    ...about(
       'NOT BEGUN',
-      (step) => isNotBegun(state, step),
+      (step) => isUnchanged(state, step) && !wasTried(step),
       ({ id }) =>
         state.answers.findLast(({ step }) => step === id)?.answer.value === 'no' ? ': the answer was no' : '',
     ),
@@ -50,8 +55,12 @@ export function halfDoneLines(state: RunState, width: number): string[] {
 
 /** What a run waits for, where the lines above do not say it. */
 export function waitingTexts(state: RunState, waitingFor: readonly string[]): string[] {
-  const said = Object.values(state.steps).filter((step) => isHalfDone(step) || isNotBegun(state, step));
+  const said = Object.values(state.steps).filter((step) => isHalfDone(step) || isUnchanged(state, step));
   return waitingFor.filter((id) => !said.some((step) => step.id === id)).map((id) => `${titleOfStep(state, id)}.`);
+}
+
+function wasTried({ changes }: StepState): boolean {
+  return changes.some(({ begun }) => !isTask(begun.change));
 }
 
 function isHalfDone(step: StepState): boolean {
@@ -59,7 +68,7 @@ function isHalfDone(step: StepState): boolean {
 }
 
 /** A question that waits is listed by itself. A to-do that was answered while no process ran is done: the next one writes it down. */
-function isNotBegun({ openQuestions, answers }: RunState, step: StepState): boolean {
+function isUnchanged({ openQuestions, answers }: RunState, step: StepState): boolean {
   const isAnswered = answers.some((one) => one.step === step.id && one.answer.value === 'done');
   const isOpen = openQuestions.some(({ question }) => question.step === step.id);
   // a step that runs once for each of a list is told by its keys
