@@ -34,6 +34,7 @@ export function claimFindings(ground: Ground): Finding[] {
   const found = used.map((claim) => findingOf(claim, indexed));
   const good = found.filter(({ state }) => state === 'ok');
   const restored = good.filter(({ text }) => text === RESTORED).length;
+  const cloned = good.filter(({ text }) => text === CLONED).length;
   const empty = good.filter(({ text }) => text === EMPTY).length;
   const unknown = ofUnknownAge(
     used.filter((_, at) => found[at]?.text === OLD),
@@ -42,9 +43,10 @@ export function claimFindings(ground: Ground): Finding[] {
   const others = [
     ...(unknown > 0 ? [`${unknown} on volumes of unknown age, which a person has chosen`] : []),
     ...(restored > 0 ? [`${restored} restored from a backup`] : []),
+    ...(cloned > 0 ? [`${cloned} on clones, which a person has chosen`] : []),
     ...(empty > 0 ? [`${empty} on new, empty volumes, because a person gave up what was on the old ones`] : []),
   ];
-  const old = good.length - restored - empty - unknown;
+  const old = good.length - restored - cloned - empty - unknown;
   const how = others.length === 0 ? ' on their old volumes' : `: ${[`${old} on old volumes`, ...others].join(', ')}`;
   const text = `${good.length} of ${used.length} claims of ${namespace} are Bound${how}${notesOn(used, indexed)}`;
   return [
@@ -85,6 +87,7 @@ function withoutVolume(claims: readonly ClaimFacts[], at: Indexed): Finding[] {
 
 const OLD = 'old';
 const EMPTY = 'empty';
+const CLONED = 'cloned';
 const RESTORED = 'restored';
 
 function findingOf(claim: ClaimFacts, at: Indexed): Finding {
@@ -201,12 +204,12 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}. Nothing says that this is a snapshot of this claim. Look into it. If it is right: --choose ${name}=${id}`;
     return { state: 'unseen', text, look: `aws ec2 describe-snapshots --snapshot-ids ${disk.snapshotId ?? ''}` };
   }
-  if (disk.clonedFrom !== undefined && !at.chosen.has(name)) {
+  if (disk.clonedFrom !== undefined) {
+    if (at.chosen.has(name)) return { state: 'ok', text: CLONED };
     const text = `Claim ${name} is on volume ${id}, a clone of ${disk.clonedFrom} made at ${disk.createTime}. If that had its data: --choose ${name}=${id}`;
     return { state: 'unseen', text, look };
   }
-  if (isCopy || disk.clonedFrom !== undefined || isFilled(claim, at.files, disk.createTime))
-    return restoredFinding(claim, at);
+  if (isCopy || isFilled(claim, at.files, disk.createTime)) return restoredFinding(claim, at);
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   if (at.since === undefined) return withoutTime(claim, id, disk.createTime, at);
   const own = at.waiting.get(claim.name);

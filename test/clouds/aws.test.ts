@@ -163,6 +163,18 @@ describe('reading', () => {
   });
 });
 
+test('a clone names the volume that it is of', async () => {
+  const item =
+    '<volumeId>vol-2</volumeId><sourceVolumeId>vol-1</sourceVolumeId><size>1</size><status>available</status><availabilityZone>a</availabilityZone><createTime>2026-01-01T00:00:00Z</createTime>';
+  const body = `<DescribeVolumesResponse><volumeSet><item>${item}</item></volumeSet></DescribeVolumesResponse>`;
+  const server = createServer((request, response) => void request.resume().on('end', () => response.end(body)));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const at = await open(credentialsFile('admin'), `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  expect(await at.cloud.volumes({})).toMatchObject([{ id: 'vol-2', clonedFrom: 'vol-1' }]);
+  await at.end();
+  server.close();
+});
+
 describe('credentials', () => {
   test('wrong ones are "unauthorized", and new ones in the file help without a restart', async () => {
     const at = await open(credentialsFile('admin', 'ASIAUNKNOWN'));

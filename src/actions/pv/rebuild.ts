@@ -372,7 +372,7 @@ function evidenceOf(found: readonly Found[]): Evidence {
     rows: found.map(({ match, made, bare: { disk, dump } }) => [
       match.claim.name,
       disk?.id ?? (dump && pvFactsOf(dump).handle) ?? '?',
-      disk ? `${disk.sizeGiB}Gi` : '?',
+      disk ? `${disk.sizeGiB}Gi` : ((dump && pvFactsOf(dump).capacity) ?? '?'),
       typeof made === 'string' ? '?' : usedAs(made),
       disk?.createTime.replace(/T(\d\d:\d\d).*/, ' $1Z') ?? '?',
       disk?.clusters.join(' and ') || 'not known',

@@ -53,6 +53,12 @@ describe('a clone from after the incident start', () => {
     expect((await plan([old, clone], { 'shop/files': id })).effect).toBe('changes');
   });
 
+  it('is not called a backup once a person has chosen it', async () => {
+    const world = { ...WELL, volumes: [disk('vol-0', { ...facts, clonedFrom: 'vol-9' })] };
+    const [found] = await look(world, [], { chosen: ['shop/data-db-0'] });
+    expect(found?.text).toContain('0 on old volumes, 1 on clones');
+  });
+
   it('is not proven, and not called empty', async () => {
     const found = await look({ ...WELL, volumes: [disk('vol-0', { ...facts, clonedFrom: 'vol-9' })] });
     expect(wrongIn(found)).toEqual([expect.stringContaining('a clone of vol-9')]);
