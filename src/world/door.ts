@@ -7,7 +7,7 @@ import type { KubeWrite } from '../ports/read-world.ts';
 import type { Cloud } from './cloud.ts';
 import { sendHttp } from './http.ts';
 import type { Kube } from './kube/open.ts';
-import type { Limiter } from './limiter.ts';
+import { Limiter } from './limiter.ts';
 import { runCommand } from './shell.ts';
 import { assertInTime, channelOpening, writeTransport } from './transport.ts';
 
@@ -15,7 +15,6 @@ export interface DoorParts {
   readonly kube: (endpoint: 'cluster' | 'argocd') => Pick<Kube, 'write' | 'exec'>;
   readonly cloud: () => Cloud;
   readonly dispatcher: Dispatcher;
-  readonly limiter: Limiter;
   readonly clock: Clock;
   /** Milliseconds since the epoch, by the clock of the API server: the time in a mark is compared with those of controllers. */
   readonly serverNow: () => number;
@@ -26,10 +25,23 @@ export interface DoorParts {
 
 /** The one door: what comes out of `open` is the only thing in the program that can send a write. */
 export function openDoor(parts: DoorParts): Door {
-  return { endpoints: parts.endpoints, open: (grant) => outletOf(parts, grant) };
+  // slow writes of one step must not take the places of reads, of the Lease, or of a step that protects other data
+  const limiters = new Map<string, Limiter>();
+  return {
+    endpoints: parts.endpoints,
+    open(grant) {
+      const limiter = limiters.get(grant.step) ?? new Limiter();
+      limiters.set(grant.step, limiter);
+      return outletOf(parts, limiter, grant);
+    },
+  };
 }
 
-function outletOf({ kube, cloud, dispatcher, limiter, clock, serverNow, userAgent }: DoorParts, grant: Grant): Outlet {
+function outletOf(
+  { kube, cloud, dispatcher, clock, serverNow, userAgent }: DoorParts,
+  limiter: Limiter,
+  grant: Grant,
+): Outlet {
   const transport = writeTransport(limiter, grant, clock);
   const agent = `${userAgent} ${headerText(`${grant.run}/${grant.step}`)}`;
   return {

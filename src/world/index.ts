@@ -54,12 +54,11 @@ export function openWorld(options: WorldOptions): Promise<World> {
   spareMemory();
   const program = `drctl/${options.version}`;
   const userAgent = options.userAgent === undefined ? program : `${program} ${headerText(options.userAgent)}`;
-  const limiter = new Limiter();
-  const transport = readTransport(limiter);
   const dispatcher = new Agent();
   const haste = new Haste();
   // a cloud or a hub that hangs must not take the places of the requests that keep volumes
   const apart = () => readTransport(new Limiter());
+  const transport = apart();
   const common = { userAgent, clock, haste, ...pick(options) };
   const times = new ServerTimes(clock);
   const cluster = openKube(target.cluster, times.heard('api', transport), common);
@@ -105,7 +104,6 @@ export function openWorld(options: WorldOptions): Promise<World> {
       kube: (endpoint) => unsealing(kube(endpoint), vault),
       cloud,
       dispatcher,
-      limiter,
       clock,
       serverNow: () => times.read().now,
       userAgent: program,

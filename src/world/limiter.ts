@@ -6,7 +6,7 @@ const FIRST = 16;
 const MOST = 64;
 
 /**
- * How many requests may be in flight on one target: one more for each that went well until the first trouble, halved on
+ * How many reads of one server, or writes of one step, may be in flight: one more for each that went well until the first trouble, halved on
  * trouble, and from then on one more for each round that went well, as TCP does it.
  */
 export class Limiter {

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { systemClock } from '../../src/world/index.ts';
 import { Limiter } from '../../src/world/limiter.ts';
 import { REQUEST_DEADLINE, SEND_WITHIN } from '../../src/world/transport.ts';
-import { startApi, pvOf, reply } from './misbehaving-api.ts';
+import { grantOf, startApi, pvOf, reply } from './misbehaving-api.ts';
 
 const well = () => Promise.resolve();
 const badly = (trouble: () => void) => Promise.resolve(trouble());
@@ -107,4 +108,29 @@ test.each(['by itself', 'through the API server'])(
 
 test('what a taker waits out: the time to begin sending, and the time until one request is given up', () => {
   expect(SEND_WITHIN + REQUEST_DEADLINE).toBe(40_000);
+});
+
+test('writes of one step that hang hold up neither reads nor another step', async () => {
+  const held = Promise.withResolvers<void>();
+  const full = Promise.withResolvers<void>();
+  let hanging = 0;
+  await using api = await startApi(({ path }, response) => {
+    if (!path.includes('/slow')) return reply(response, 200, pvOf('pv-1'));
+    hanging += 1;
+    if (hanging === 16) full.resolve();
+    void held.promise.then(() => reply(response, 200, pvOf('slow')));
+  });
+  const { world, door, close } = await api.world(undefined, 20_000);
+  const object = (name: string) => ({ apiVersion: 'v1', kind: 'PersistentVolume', name });
+  const patch = (step: string, name: string) =>
+    door
+      .open(grantOf(systemClock, { step }))
+      .kube('cluster', { verb: 'patch', target: object(name), type: 'merge', patch: {} });
+  const slow = Promise.all(Array.from({ length: 96 }, () => patch('retain', 'slow')));
+  await full.promise;
+  await Promise.all([patch('freeze', 'pv-1'), world.kube('cluster').get(object('pv-1'))]);
+  expect(hanging).toBe(16);
+  held.resolve();
+  await slow;
+  await close();
 });

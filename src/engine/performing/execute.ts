@@ -60,12 +60,17 @@ export async function performItems(step: string, items: readonly Item[], ex: Exe
   if (refused instanceof Error) return { done: 0, moved: [], trouble: refused, unknown: [] };
   const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);
-  const sum: Sum = { done: 0, moved: [], trouble: undefined, unknown: [], stopped: false, begun, refused };
+  const sum: Sum = { done: 0, moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, refused };
   const chains = items.filter((item) => item.ready > 0).map((item) => limit(() => performChain(step, item, ex, sum)));
   const settled = await Promise.allSettled(chains);
   const failed = settled.find((one) => one.status === 'rejected');
   if (failed) throw failed.reason;
-  return { done: sum.done, moved: sum.moved, unknown: sum.unknown, ...(sum.trouble && { trouble: sum.trouble }) };
+  return {
+    done: sum.done,
+    moved: [...sum.moved, ...sum.late],
+    unknown: sum.unknown,
+    ...(sum.trouble && { trouble: sum.trouble }),
+  };
 }
 
 /** What cannot be seen now is the world's trouble: nothing was begun. */
@@ -77,6 +82,8 @@ function unlessBlind(error: unknown): Error {
 interface Sum {
   done: number;
   readonly moved: string[];
+  /** These only waited too long behind the others. So the others tell the cause, and come first. */
+  readonly late: string[];
   trouble: Error | undefined;
   readonly unknown: BegunChange[];
   /** Something threw (a fence, a full disk), or is wrong with more than one object: the other chains begin nothing new either. */
@@ -102,7 +109,7 @@ async function performChain(step: string, item: Item, ex: Executor, sum: Sum): P
     });
     if (outcome.is === 'done') sum.done += 1;
     else {
-      if (outcome.is === 'moved') sum.moved.push(outcome.because);
+      if (outcome.is === 'moved' || outcome.is === 'late') sum[outcome.is].push(outcome.because);
       if (outcome.is === 'trouble') {
         sum.trouble ??= outcome.error;
         sum.stopped ||= !concernsOne(outcome.error, change);
@@ -120,7 +127,7 @@ function concernsOne(error: Error, { risk }: Change): boolean {
 
 type One =
   | { is: 'done' }
-  | { is: 'moved'; because: string }
+  | { is: 'moved' | 'late'; because: string }
   | { is: 'trouble'; error: Error }
   | { is: 'unknown'; change: BegunChange };
 
@@ -210,7 +217,7 @@ async function afterFailure(
   if (error.sendFailure === 'not-performed') {
     await finish(step, { id: begun.id, outcome: 'not-performed', because: error.reason }, ex, item);
     return ['conflict', 'invalid', 'late', 'not-found'].includes(error.trouble)
-      ? { is: 'moved', because: `${labelOf(begun.change.object)}: ${error.reason}` }
+      ? { is: error.trouble === 'late' ? 'late' : 'moved', because: `${labelOf(begun.change.object)}: ${error.reason}` }
       : { is: 'trouble', error };
   }
   const found = await probeQuietly(begun.change, kind, sentAt, ex);
