@@ -67,6 +67,9 @@ export interface MissingPermission {
   readonly reason: string;
 }
 
+/** The reason of a missing permission begins so where its review has failed. Nobody has refused it. */
+export const NOT_ASKED = 'cannot be asked: ';
+
 /** The Lease `drctl` in kube-system, which keeps runs apart that are kept in different places: in no count and no digest. */
 export interface PlannedLease {
   /** `unavailable`: not permitted, or not served; then only the store keeps a second run away. */

@@ -193,3 +193,9 @@ export function isForbidden(error: unknown): boolean {
 export function targetTime(world: Pick<ReadWorld, 'clock' | 'serverTime'>): number {
   return world.serverTime?.().now ?? world.clock.now();
 }
+
+/** The server was busy, broken or away. It has refused nothing. */
+export function isUnanswered(error: unknown): boolean {
+  const trouble = isDrctlError(error, CANNOT_SEE) && 'trouble' in error ? error.trouble : undefined;
+  return trouble === 'throttled' || trouble === 'server' || trouble === 'unreachable';
+}

@@ -46,6 +46,21 @@ test('without the right to take snapshots it keeps the volumes, names the right,
   expect(await disks()).toEqual(before);
 });
 
+test('one volume that may not be copied does not cost the others their snapshots', async () => {
+  const [refused = '', ...others] = await disks();
+  await place.fault({ verb: 'CreateSnapshot', resource: 'ec2', name: refused }, { status: { code: 403 } });
+  const ran = await place.run([...RUN, '--yes']);
+  expect(documentOf(ran).because).toMatch(/^NOT all is protected/);
+  const taken = place.writes().filter(({ verb, status }) => verb === 'CreateSnapshot' && status === 200);
+  expect(taken).toHaveLength(others.length);
+});
+
+test('reviews of rights that fail keep nothing from being protected', async () => {
+  await place.fault({ resource: 'selfsubjectaccessreviews' }, { status: { code: 500 } });
+  assertCode(await place.run([...RUN, '--yes']), 7);
+  expect(writtenKinds()).toEqual(['persistentvolumes']);
+}, 120_000);
+
 test('a refusal that no review has foretold: the end says first that not all is protected', async () => {
   const denied = { status: { code: 403, reason: 'Forbidden', message: 'denied by a webhook' } };
   await place.fault({ verb: 'patch', resource: 'persistentvolumes' }, denied);

@@ -4,7 +4,7 @@ import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
-import { changesOf, isOpen, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
+import { NOT_ASKED, changesOf, isOpen, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
 import { labelOfTarget, leaseText, minuteText, placeText } from './words.ts';
@@ -108,7 +108,13 @@ function blockedTexts({ missing }: Plan, steps: readonly PlannedStep[]): string[
       : [
           'Until that is cleared or skipped, drctl at most keeps volumes, takes snapshots, and stops deployers and backups.',
         ]),
-    ...limited(missing.map(({ permission, reason }) => `You may not ${permission}: ${reason}`)),
+    ...limited(
+      missing.map(({ permission, reason }) =>
+        reason.startsWith(NOT_ASKED)
+          ? `Whether you may ${permission} ${reason}`
+          : `You may not ${permission}: ${reason}`,
+      ),
+    ),
   ];
 }
 

@@ -5,7 +5,14 @@ import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { PlannedLease } from '../../model/plan.ts';
 import { foldRun } from '../../journal/fold.ts';
 import type { Driver, RunStore } from '../../ports/run-store.ts';
-import { CANNOT_SEE, type KubeName, type KubeObject, type KubeWrite, type ReadWorld } from '../../ports/read-world.ts';
+import {
+  CANNOT_SEE,
+  isUnanswered,
+  type KubeName,
+  type KubeObject,
+  type KubeWrite,
+  type ReadWorld,
+} from '../../ports/read-world.ts';
 
 /** Where two runs that are kept in different places meet: on the cluster itself (docs/runs.md, "One run on a cluster"). */
 export const LEASE: KubeName & { readonly namespace: string } = {
@@ -125,7 +132,11 @@ export async function planLease(world: ReadWorld, store: Pick<RunStore, 'read'>,
   const asked = [{ verb: 'create' }, { verb: 'patch', name }] as const;
   const reviews = await Promise.all(
     asked.map((one) => world.kube('cluster').access({ ...one, apiVersion, kind, namespace })),
-  );
+  ).catch((error: unknown) => {
+    // the run tries to take it anyway, and says so if it may not
+    if (isUnanswered(error)) return [];
+    throw error;
+  });
   return reviews.every((one) => one.allowed)
     ? { is: 'free', because: 'taken for the run: keeps runs from elsewhere away' }
     : { is: 'unavailable', because: 'not permitted' };

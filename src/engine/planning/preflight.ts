@@ -1,9 +1,9 @@
 import pLimit from 'p-limit';
 import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
-import { changesOf, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
+import { changesOf, NOT_ASKED, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
-import { type AccessQuery, isTooSlow, type ReadWorld } from '../../ports/read-world.ts';
+import { type AccessQuery, isTooSlow, isUnanswered, type ReadWorld } from '../../ports/read-world.ts';
 import { kindOf } from './kind-of.ts';
 import type { ProxyRead } from './proxy-reads.ts';
 
@@ -43,7 +43,35 @@ export async function missingPermissions(
   return found.filter((one) => one !== undefined);
 }
 
-type Verdict = { readonly allowed: boolean; readonly reason: string };
+/**
+ * Whether these protecting steps are worth a try, although `missingPermissions` has found something. A review without an answer is no
+ * refusal. Where all Changes are safe, it is enough that some of each sort are allowed: one refused disk must not cost the others their snapshots.
+ */
+export async function mayProtect(
+  phases: readonly PlannedPhase[],
+  kinds: ReadonlyMap<string, ChangeKind>,
+  world: ReadWorld,
+): Promise<boolean> {
+  const limit = pLimit(AT_ONCE);
+  const isSafe = stepsOf({ phases }).every((step) =>
+    [...changesOf(step), ...(step.foreseen ?? [])].every(({ risk }) => risk === 'safe'),
+  );
+  const found = groupsOf(phases, kinds, []).map(async (group) => {
+    let isEnough = false;
+    const finding = await judge(group, (permission) =>
+      limit(async () => {
+        if (isEnough) return { allowed: true, reason: '' };
+        const verdict = await reviewed(permission, world);
+        isEnough ||= verdict.isUnanswered === true || (isSafe && verdict.allowed);
+        return verdict;
+      }),
+    );
+    return finding === undefined || isEnough;
+  });
+  return (await Promise.all(found)).every(Boolean);
+}
+
+type Verdict = { readonly allowed: boolean; readonly reason: string; readonly isUnanswered?: boolean };
 type Ask = (permission: Permission) => Promise<Verdict>;
 type Finding = Omit<MissingPermission, 'step'>;
 
@@ -144,7 +172,7 @@ async function reviewed(permission: Permission, world: ReadWorld, onTooSlow?: ()
       : await world.kube(permission.endpoint).access(permission.access);
   } catch (error) {
     if (isTooSlow(error)) onTooSlow?.();
-    return { allowed: isTooSlow(error), reason: `cannot be asked: ${messageOf(error)}` };
+    return { allowed: isTooSlow(error), reason: `${NOT_ASKED}${messageOf(error)}`, isUnanswered: isUnanswered(error) };
   }
 }
 

@@ -10,7 +10,7 @@ import { unblock } from '../steps/converge.ts';
 import { type DriveRequest, phasesUntil } from './drive.ts';
 import { baseOf, instancesOf, leftOutBecause, type Instance } from '../planning/environment.ts';
 import { actionOf, isProtection } from '../planning/look.ts';
-import { missingPermissions } from '../planning/preflight.ts';
+import { mayProtect, missingPermissions } from '../planning/preflight.ts';
 import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
 import { runStep } from '../steps/step.ts';
@@ -48,10 +48,8 @@ export async function protectionIn(
       step.protects && phases.has(step.phase) && (changesOf(step).length > 0 || wasTooSlow(step) || isWaiting(step)),
   );
   if (plan.missing.length === 0) return steps;
-  const missing = await inHurry(world, () =>
-    Promise.all(steps.map((step) => missingPermissions(alone(step), kinds, world))),
-  );
-  return steps.filter((_, index) => missing[index]?.length === 0);
+  const may = await inHurry(world, () => Promise.all(steps.map((step) => mayProtect(alone(step), kinds, world))));
+  return steps.filter((_, index) => may[index]);
 }
 
 /** It is unknown, and waits for no other step. */
@@ -166,13 +164,18 @@ function protectQuestion(
   missing: readonly MissingPermission[],
   target: Target,
 ): Ask {
+  const tried = steps.filter(({ id }) => missing.some(({ step }) => step === id));
+  const gaps = [
+    ...(left.length === 0 ? [] : [leftText(left)]),
+    ...tried.map(({ title }) => `Done only as far as it is allowed: "${title}".`),
+  ];
   return {
     kind: 'protect',
     about: { protect: steps.map((step) => ({ id: step.id, items: step.items })) },
     text:
-      left.length === 0
+      gaps.length === 0
         ? `This run can protect, not yet recover: ${missingText(missing)}. Protect the data on ${target.name} now?`
-        : `This run can protect in part, not yet recover: ${missingText(missing)}. ${leftText(left)} Do the rest of the protection on ${target.name} now?`,
+        : `This run can protect in part, not yet recover: ${missingText(missing)}. ${gaps.join(' ')} Do the rest of the protection on ${target.name} now?`,
     card: {
       title: 'Protect now, recover later',
       where: [{ name: 'target', value: `${target.name} (${target.class})` }],
