@@ -92,7 +92,8 @@ export function mayGiveUp(stop: Planned, foreign: readonly CloudVolume[], { clou
     cloud !== undefined && cloud.volumes.length > 0 && foreign.every((one) => cloud.elsewhere?.includes(one));
   if (!isSure || stop.effect !== 'blocked') return stop;
   const claims = new Map(foreign.flatMap((one) => claimIn(one) ?? []).map((claim) => [claim.name, claim]));
-  return { ...stop, guards: [...claims.values()].map(givingUp) };
+  const because = `${stop.because}. If the lost cluster had claim ${[...claims.keys()][0] ?? ''}, drctl has found no other disk of it`;
+  return { ...stop, because, guards: [...claims.values()].map(givingUp) };
 }
 
 export function isOfGivenUp(disk: CloudVolume, situation: Situation): boolean {

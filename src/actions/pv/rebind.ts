@@ -276,10 +276,12 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   const left = seen.all.flatMap(({ name }) => (without.has(name) ? [] : name));
   const items = itemsOf(matches, { ...seen, order: left }, situation, given.members);
   const unnamed = isWhole(given) ? unnamedText(given.namespace, seen, situation) : undefined;
+  const empty = seen.databases.flatMap((one) => emptyMembersText(one, left, seen.manifests) ?? []);
   const lost = [
     givenUpText(all).lost ?? [],
     changedPrimaries(all.filter(isOnOwnVolume), adopted, situation),
     ages.warnings,
+    empty,
   ].flat();
   const gone = lost.length > 0 && { lost: lost.join('. ') };
   if (matches.length === 0)
@@ -302,7 +304,8 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
-    ...seen.databases.flatMap((one) => [emptyMembersText(one, left, seen.manifests), madeEarlyText(one, renewed)]),
+    ...empty,
+    ...seen.databases.map((one) => madeEarlyText(one, renewed)),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),
     unnamed,

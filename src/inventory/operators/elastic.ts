@@ -19,6 +19,7 @@ export const elastic: Operator = {
   allClaimsOf: (database) => listAt(database, 'spec', 'nodeSets').flatMap((set) => claimsOf(database, set)),
   // Elasticsearch docs: "Snapshot and restore", other backup methods
   harmOfOlder: () => 'Elasticsearch may lose data silently if its nodes start with data of different moments',
+  byHand: emptyMasters,
   storageOf,
   podOf: ({ metadata }, claim) => claim.slice(claim.indexOf(`-${metadata.name}-es-`) + 1),
   placementOf: (database, claim) => fieldOf(nodeSetOf(database, claim), 'podTemplate', 'spec'),
@@ -51,4 +52,31 @@ function storageOf(database: KubeObject, claim: string): Storage | undefined {
     claim.startsWith(`${textAt(one, 'metadata', 'name') ?? ''}-${database.metadata.name}-es-`),
   );
   return storageIn(fieldOf(template, 'spec'));
+}
+
+/** Masters keep the cluster's UUID and its list of indices (Elasticsearch docs: "elasticsearch-node", unsafe cluster bootstrapping). */
+function emptyMasters(database: KubeObject, claims: readonly string[]): ReturnType<NonNullable<Operator['byHand']>> {
+  const masters = listAt(database, 'spec', 'nodeSets')
+    .filter(isMaster)
+    .flatMap((set) => claimsOf(database, set).filter((claim) => claim.startsWith(`${DATA}-`)));
+  const empty = masters.filter((claim) => !claims.includes(claim));
+  if (claims.length === 0 || empty.length === 0 || empty.length * 2 < masters.length) return undefined;
+  return {
+    because: `there is no claim for ${empty.length} of its ${masters.length} master nodes. It may elect no master, or begin a new cluster that the nodes with data cannot join`,
+    next: [
+      `look for their disks: drctl volumes --namespace ${database.metadata.namespace ?? ''}`,
+      'if they are gone, a snapshot that Elasticsearch has made itself is the safe way. The last resort is its tool elasticsearch-node, which may lose data',
+      'then create the Elasticsearch yourself, and resume',
+    ],
+  };
+}
+
+/** A node has all roles unless its settings say otherwise. Their keys may be nested or have dots. */
+function isMaster(set: unknown): boolean {
+  const setting = (name: string): unknown =>
+    fieldOf(set, 'config', `node.${name}`) ?? fieldOf(set, 'config', 'node', name);
+  const roles = setting('roles');
+  return roles === undefined
+    ? ![false, 'false'].some((one) => one === setting('master'))
+    : JSON.stringify(roles).includes('master');
 }

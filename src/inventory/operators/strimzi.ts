@@ -15,7 +15,11 @@ export const strimzi: Operator = {
   kind: 'Kafka',
   resource: 'kafkas',
   marksOf: byName((name) => String.raw`data-(?:\d+-)?${name}-.+-`),
-  siblingsOf: (kafka, claim, beside) => [...volumesBeside(kafka, claim, beside).keys(), ...zooKeeperClaims(kafka)],
+  siblingsOf: (kafka, claim, beside) => [
+    ...volumesBeside(kafka, claim, beside).keys(),
+    ...zooKeeperClaims(kafka),
+    ...brokerClaims(kafka, beside),
+  ],
   groupsOf,
   storageOf,
   podOf: (_, claim) => claim.replace(/^data-(?:\d+-)?/, ''),
@@ -108,12 +112,25 @@ function zooKeeperClaims(kafka: KubeObject): string[] {
     : [];
 }
 
+function hasPools(kafka: KubeObject, beside: readonly KubeObject[]): boolean {
+  return poolsOf(kafka, beside).length > 0 || kafka.metadata.annotations?.['strimzi.io/node-pools'] === 'enabled';
+}
+
+/** Without pools, brokers are numbered from 0: the manifest tells all their claims. */
+function brokerClaims(kafka: KubeObject, beside: readonly KubeObject[]): string[] {
+  const brokers = fieldOf(kafka, 'spec', 'kafka');
+  // with KRaft there are pools, also where the manifests lack them
+  if (hasPools(kafka, beside) || fieldOf(kafka, 'spec', 'zookeeper') === undefined) return [];
+  const count = numberAt(brokers, 'replicas') ?? 0;
+  return keptVolumes(brokers).flatMap(([start]) => numbered(`${start}-${kafka.metadata.name}-kafka-`, count));
+}
+
 /** Empty where the Kafka has pools and the manifests have none: a person makes them. With pools, `spec.kafka.replicas` is ignored. */
 function groupsOf(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): MemberGroup[] {
-  const { name, annotations = {} } = kafka.metadata;
+  const { name } = kafka.metadata;
   const specs = new Map(poolsOf(kafka, beside).map(({ metadata, spec }): [string, unknown] => [metadata.name, spec]));
   const brokers = fieldOf(kafka, 'spec', 'kafka');
-  const hasNoPools = specs.size === 0 && annotations['strimzi.io/node-pools'] !== 'enabled';
+  const hasNoPools = !hasPools(kafka, beside);
   if (hasNoPools && numberAt(brokers, 'replicas') !== undefined) specs.set('kafka', brokers);
   if (specs.size === 0) return [];
   const nodes = withoutNeighbours(kafka, claims, beside).flatMap((claim) =>
@@ -182,7 +199,9 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   const pools = nodeIdsOf(name, withoutNeighbours(kafka, claims, beside)).filter(
     ([pool]) => !hasZooKeeper || pool !== 'zookeeper',
   );
-  const isInOrder = pools.length <= 1 && pools.every(([, ids]) => ids.every((id, at) => id === at));
+  const isInOrder =
+    brokerClaims(kafka, beside).length > 0 ||
+    (pools.length <= 1 && pools.every(([, ids]) => ids.every((id, at) => id === at)));
   // the Topic Operator of older versions remembers its topics, and deletes those whose KafkaTopic is gone (strimzi-kafka-operator#1593)
   const mayDeleteTopics = hasZooKeeper && fieldOf(kafka, 'spec', 'entityOperator', 'topicOperator') !== undefined;
   if (hasZooKeeper && isInOrder && !mayDeleteTopics) return undefined;

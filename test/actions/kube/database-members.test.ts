@@ -73,7 +73,7 @@ it.each([
   ['Crunchy with two replicas', crunchy({ name: 'a', replicas: 2 }), ['db-a-aaaa-pgdata', 'db-a-bbbb-pgdata']],
   ['Zalando without its last member', zalando(2), ['pgdata-db-0']],
   ['Zalando without any claim', zalando(2), []],
-  ['Elastic without its first member', elastic('hot', 2), [`${ES}-hot-1`]],
+  ['Elastic without its first member', elastic('hot', 3), [`${ES}-hot-2`, `${ES}-hot-1`]],
 ])('%s is made', async (_, database, claims) => {
   expect(await unready(database, claims)).toBeUndefined();
 });
@@ -302,4 +302,28 @@ it('a Kafka with ZooKeeper and a Topic Operator is not made on its old volumes',
   const kafka = resource(KAFKA, { kafka: { replicas: 1 }, zookeeper: {}, entityOperator: { topicOperator: {} } });
   expect((await unready(kafka, ['data-db-kafka-0', 'data-db-zookeeper-0']))?.because).toContain('DELETE each topic');
   expect(await unready(kafka, [])).toBeUndefined();
+});
+
+it.each([{ 'node.roles': ['data'] }, { node: { roles: [] } }, { 'node.master': false }])(
+  'an Elasticsearch needs the claim of its master, and not those of nodes with %j',
+  async (config) => {
+    const nodeSets = [
+      { name: 'master', count: 1 },
+      { name: 'hot', count: 2, config },
+    ];
+    const database = { ...elastic('', 0), spec: { nodeSets } };
+    expect((await unready(database, [`${ES}-hot-0`, `${ES}-hot-1`]))?.because).toContain('1 of its 1 master nodes');
+    expect(await unready(database, [`${ES}-master-0`])).toBeUndefined();
+  },
+);
+
+it.each([
+  ['data', { type: 'persistent-claim' }],
+  ['data-4', { type: 'jbod', volumes: [{ id: 4, type: 'persistent-claim' }] }],
+])('a Kafka without pools awaits claim %s of each broker, and needs no ids', async (start, storage) => {
+  const database = resource('kafka.strimzi.io/v1beta2 Kafka', { kafka: { replicas: 3, storage }, zookeeper: {} });
+  const all = [0, 1, 2].map((id) => `${start}-db-kafka-${id}`);
+  const awaited = all.slice(1, 2);
+  expect(expectedClaimsOf({ namespace: 'shop', awaited }, [database]).map(({ name }) => name)).toEqual(all);
+  expect(await unready(database, awaited)).toBeUndefined();
 });
