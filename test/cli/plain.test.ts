@@ -85,6 +85,12 @@ describe('plain lines', () => {
     expect(text()).toContain('nobody is here to answer it');
   });
 
+  it('keep the warning of a question that no screen has shown', () => {
+    const { host, text } = plain();
+    host.tell({ code: 'question.answered', level: 'info', data: { answer: 'yes', by: 'ci', mind: 'It starts EMPTY' } });
+    expect(text()).toContain('NOTE: It starts EMPTY');
+  });
+
   it('name why a run drains', () => {
     const { tell, text } = plain();
     tell('run.draining', { because: 'Ctrl-C: finishing what is in flight' });

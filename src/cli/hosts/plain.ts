@@ -28,7 +28,7 @@ export function createPlainHost(options: PlainHostOptions): Host {
       if (text !== undefined && quiet.lets(notice)) line(text);
     },
     ask: (question): Promise<Reply> => {
-      line(`? ${question.step ?? 'run'}: ${question.text}`);
+      line(`? ${question.step ?? 'run'}: ${question.text}${noteOf(question.card?.mind)}`);
       line('  nobody is here to answer it');
       return Promise.resolve({ none: 'nobody' });
     },
@@ -98,7 +98,7 @@ export function textOf(notice: Notice): string | undefined {
     case 'hold.restored':
       return `${at}done again`;
     case 'question.answered':
-      return `${at}answered "${text(data['answer'])}" by ${text(data['by'])}${data['via'] === 'inbox' ? ', from another terminal' : ''}`;
+      return `${at}answered "${text(data['answer'])}" by ${text(data['by'])}${data['via'] === 'inbox' ? ', from another terminal' : ''}${noteOf(data['mind'])}`;
     case 'trouble':
       return `${at}trouble: ${text(data['because'])}${data['login'] === undefined ? '' : `\n  log in again: ${text(data['login'])}`}`;
     case 'warning':
@@ -106,6 +106,11 @@ export function textOf(notice: Notice): string | undefined {
     default:
       return undefined;
   }
+}
+
+/** No screen has shown the warnings of a question that `--yes` answers, or nobody. So the log has them. */
+function noteOf(mind: unknown): string {
+  return typeof mind === 'string' ? `\n  NOTE: ${mind}` : '';
 }
 
 /** `40 of 100, 2/s, 30s left, 20s of 2m`, and how long nothing has moved where that ends the wait. */

@@ -170,7 +170,13 @@ export class Asker {
       code: 'question.answered',
       level: 'info',
       ...stepOf(question),
-      data: { question: question.id, answer: answer.value, by: answer.by, via: answer.via },
+      data: {
+        question: question.id,
+        answer: answer.value,
+        by: answer.by,
+        via: answer.via,
+        ...(question.card?.mind !== undefined && { mind: question.card.mind }),
+      },
     });
     return answer;
   }
