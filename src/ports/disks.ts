@@ -92,3 +92,9 @@ export type CloudWrite =
       readonly resources: readonly string[];
       readonly tags: Readonly<Record<string, string>>;
     };
+
+/** The ids of what a write changes or copies, for messages. */
+export function resourcesOf(write: CloudWrite): string {
+  if (write.action === 'CreateVolume') return write.snapshotId;
+  return 'volumeId' in write ? write.volumeId : write.resources.join('+');
+}

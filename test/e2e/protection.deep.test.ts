@@ -50,7 +50,9 @@ test('one volume that may not be copied does not cost the others their snapshots
   const [refused = '', ...others] = await disks();
   await place.fault({ verb: 'CreateSnapshot', resource: 'ec2', name: refused }, { status: { code: 403 } });
   const ran = await place.run([...RUN, '--yes']);
-  expect(documentOf(ran).because).toMatch(/^NOT all is protected/);
+  expect(documentOf(ran).because).toContain(
+    `Not finished: "Take a snapshot of every volume". CreateSnapshot of ${refused}`,
+  );
   const taken = place.writes().filter(({ verb, status }) => verb === 'CreateSnapshot' && status === 200);
   expect(taken).toHaveLength(others.length);
 });

@@ -1,5 +1,6 @@
 import { DrctlError } from '../../model/errors.ts';
 import type { CloudAccess, CloudIdentity } from '../../model/target.ts';
+import { resourcesOf } from '../../ports/disks.ts';
 import type { Cloud, CloudOptions, OpenCloud } from '../../world/cloud.ts';
 import { readAgain } from '../../world/retry.ts';
 import type { Transport } from '../../world/transport.ts';
@@ -52,7 +53,9 @@ function openAws(access: CloudAccess, transport: Transport, options: CloudOption
         return await sendWrite(ec2, write);
       } catch (error) {
         const failure = judged(error);
-        throw failure instanceof DrctlError ? failure : new SendFailed(write.action, failure);
+        throw failure instanceof DrctlError
+          ? failure
+          : new SendFailed(`${write.action} of ${resourcesOf(write)}`, failure);
       }
     },
     close: () => dispatcher.destroy(),

@@ -3,6 +3,7 @@ import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
 import { changesOf, NOT_ASKED, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
+import { resourcesOf } from '../../ports/disks.ts';
 import { type AccessQuery, isTooSlow, isUnanswered, type ReadWorld } from '../../ports/read-world.ts';
 import { kindOf } from './kind-of.ts';
 import type { ProxyRead } from './proxy-reads.ts';
@@ -37,7 +38,7 @@ export async function missingPermissions(
   const found = await Promise.all(
     groupsOf(phases, kinds, ways).map(async (group): Promise<MissingPermission | undefined> => {
       const finding = await judge(group, ask);
-      return finding && { step: group.step, ...finding, reason: finding.reason.replace(/\.(?=$|,)/, '') };
+      return finding && { step: group.step, ...finding, reason: finding.reason.replace(/\.(?=$|,| \()/, '') };
     }),
   );
   return found.filter((one) => one !== undefined);
@@ -199,10 +200,7 @@ function labelWith(permission: Permission, subject: string): string {
 }
 
 function subjectOf(permission: Permission): string {
-  if (permission.endpoint !== 'aws') return permission.access.name ?? '';
-  const { write } = permission;
-  if (write.action === 'CreateVolume') return write.snapshotId;
-  return 'volumeId' in write ? write.volumeId : write.resources.join('+');
+  return permission.endpoint === 'aws' ? resourcesOf(permission.write) : (permission.access.name ?? '');
 }
 
 /** The verbs that a Change needs: what an envelope is compared with. */

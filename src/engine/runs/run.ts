@@ -109,7 +109,7 @@ export async function approve(
   if (missing.length > 0) await protectOnly(plan, all, missing, context);
   else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection })) return undefined;
   if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
-  return withUnprotected(endingNow(context, false), context, openProtection(plan));
+  return withUnprotected(endingNow(context, false), context, openProtection(plan), plan);
 }
 
 /**
@@ -132,7 +132,9 @@ export async function protectFirst(
     (await protect(first, plan, context)) &&
     (!plan.hasOpenReviews || (await isPermitted(plan, context, request))) &&
     (await clearBlocked(others, context));
-  return isClear ? undefined : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked));
+  return isClear
+    ? undefined
+    : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked), plan);
 }
 
 function lackingOf(

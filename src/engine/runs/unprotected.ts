@@ -11,14 +11,20 @@ export const NOT_PROTECTED = 'NOT all is protected.';
 
 /**
  * A run that rests in the middle of a protecting step says so first, whatever stopped it. People rely on a protection that they have started.
- * `blocked`: ids of protecting steps that could not even begin.
+ * `blocked`: ids of protecting steps that could not even begin. `plan` tells which steps had nothing to do.
  */
-export function withUnprotected(ending: Ending, context: RunContext, blocked: readonly string[] = []): Ending {
+export function withUnprotected(
+  ending: Ending,
+  context: RunContext,
+  blocked: readonly string[] = [],
+  plan?: Plan,
+): Ending {
   const { event } = ending;
   if (event?.type !== 'run.paused' || ending.because.includes(NOT_PROTECTED)) return ending;
   const open = new Set(blocked.filter((id) => !hasEnded(context.recorder.state.steps[id])).map(baseOf));
   const { phases } = context.runbook;
-  const states = new Map(phases.flatMap(({ steps }) => steps).map((step) => [step, openState(step, context)]));
+  const idle = new Set(plan && stepsOf(plan).flatMap(({ id, effect }) => (effect === 'satisfied' ? id : [])));
+  const states = new Map(phases.flatMap(({ steps }) => steps).map((step) => [step, openState(step, idle, context)]));
   const half = phases.filter(({ steps }) => steps.some((step) => states.get(step) === 'begun')).map(({ id }) => id);
   // the protection in these phases, and right after them, has not had its turn
   const left = phases.flatMap(({ id, needs, steps }) => {
@@ -48,11 +54,15 @@ export function blockedProtection(plan: Plan, blocked: readonly PlannedStep[]): 
 }
 
 /** Undefined for a step that protects nothing, has ended, or will not run. */
-function openState(step: Step, { recorder, environment, planning, skip }: RunContext): 'begun' | 'waiting' | undefined {
+function openState(
+  step: Step,
+  idle: ReadonlySet<string>,
+  { recorder, environment, planning, skip }: RunContext,
+): 'begun' | 'waiting' | undefined {
   const { steps } = recorder.state;
   const env = environment();
   const willRun = ({ id, each }: Instance): boolean => {
-    if (leftOutBecause(id, skip) !== undefined) return false;
+    if (idle.has(id) || leftOutBecause(id, skip) !== undefined) return false;
     if (step.when === undefined) return true;
     const found = planning.expressions.evaluate(step.when, each ? { ...env, each } : env);
     return !('value' in found) || found.value === true;
