@@ -2,8 +2,6 @@ import type { KubeObject } from '../ports/read-world.ts';
 import { applicationOf } from './deployed.ts';
 import { fieldOf, textAt } from './fields.ts';
 
-const OWN_SERVER = 'https://kubernetes.default.svc';
-
 /** The names of Applications that may track this object: by its annotation, or by one of the usual labels. */
 export function marksOn(object: KubeObject): string[] {
   return [applicationOf(object) ?? [], instancesOf(object)].flat();
@@ -17,10 +15,4 @@ export function instancesOf(object: unknown): string[] {
 /** What the marks of an Application say. One outside the namespace of Argo CD puts its own namespace first. */
 export function marksOf({ metadata: { name, namespace = '' } }: KubeObject): string[] {
   return [name, `${namespace}_${name}`];
-}
-
-/** Whether an Application deploys to another cluster than that of its Argo CD. */
-export function deploysElsewhere(application: KubeObject): boolean {
-  const [server, name] = ['server', 'name'].map((field) => textAt(application, 'spec', 'destination', field));
-  return name === undefined ? server !== undefined && server !== OWN_SERVER : name !== 'in-cluster';
 }

@@ -1,4 +1,5 @@
-import { deploysElsewhere, marksOf, marksOn } from '../inventory/argocd-marks.ts';
+import { deploysElsewhere } from '../inventory/argocd-destination.ts';
+import { marksOf, marksOn } from '../inventory/argocd-marks.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';

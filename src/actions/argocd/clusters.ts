@@ -1,17 +1,10 @@
+import { type Destination, isInCluster, plainServer } from '../../inventory/argocd-destination.ts';
 import { digestOf } from '../../model/digest.ts';
 import { isOverridden, type Guard, type Situation } from '../../model/action.ts';
 import type { OwnCluster } from '../../model/target.ts';
 
-/** Where an Application deploys to, as its own object says it. */
-export interface Destination {
-  readonly server?: string;
-  readonly name?: string;
-}
-
 /** `unknown`: Argo CD keeps in its cluster Secrets what a name stands for, and drctl asks for no right to read those. */
 export type Whose = 'own' | 'other' | 'unknown';
-
-const IN_CLUSTER = /^https:\/\/kubernetes\.default(?:\.svc(?:\.cluster\.local)?)?$/;
 
 /** How a person, and a guard, name the cluster of a destination. */
 export function clusterLabelOf({ server, name }: Destination): string {
@@ -54,16 +47,10 @@ export function clusterGuard(destination: Destination): Guard {
   return { name: 'cluster', object, evidence: digestOf({ cluster: object }), overridable: true, asks: true };
 }
 
-/** The cluster on which Argo CD itself runs. */
-export function isInCluster({ server, name }: Destination): boolean {
-  if (name !== undefined) return name === 'in-cluster';
-  return server === undefined || IN_CLUSTER.test(plain(server));
-}
-
 /** From inside, the API server is also the first address of the range of Services, or a short name, or on the machine itself. */
 function mayLeadHome({ server = '' }: Destination): boolean {
   return /^https:\/\/(?:(?:10|172|100|192)\.\d+\.\d+\.1|kubernetes(?:\.default\.svc\..+)?|(?:localhost|127\.0\.0\.1):6443)$/.test(
-    plain(server),
+    plainServer(server),
   );
 }
 
@@ -71,14 +58,9 @@ function mayLeadHome({ server = '' }: Destination): boolean {
 function isKnownAs({ server, name }: Destination, cluster: OwnCluster | undefined): boolean {
   if (!cluster) return false;
   if (cluster.eksArn !== undefined && [server, name].includes(cluster.eksArn)) return true;
-  return server !== undefined && cluster.servers.some((one) => plain(one) === plain(server));
+  return server !== undefined && cluster.servers.some((one) => plainServer(one) === plainServer(server));
 }
 
 function isOtherEks({ server, name }: Destination, cluster: OwnCluster | undefined): boolean {
   return cluster?.eksArn !== undefined && /^arn:[\w-]+:eks:/.test(name ?? server ?? '');
-}
-
-/** `https://HOST` whatever its case, with port 443 or not, with a slash at its end or not. */
-function plain(server: string): string {
-  return server.toLowerCase().replace(/\/+$/, '').replace(/:443$/, '');
 }

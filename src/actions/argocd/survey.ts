@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type Destination, isInCluster, targetOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { Situation } from '../../model/action.ts';
@@ -7,7 +8,7 @@ import { UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { type Holders, holdersOf } from '../holding.ts';
-import { type Destination, isInCluster, judgeOf, type Whose } from './clusters.ts';
+import { judgeOf, type Whose } from './clusters.ts';
 import {
   askedSyncOf,
   blindnessOf,
@@ -238,12 +239,6 @@ function namespacesOf(object: KubeObject): readonly string[] {
   );
   const all = [textAt(object, 'spec', 'destination', 'namespace'), ...managed];
   return [...new Set(all.flatMap((one) => (one ? [one] : [])))].toSorted();
-}
-
-function targetOf(object: KubeObject): Destination {
-  const server = textAt(object, 'spec', 'destination', 'server');
-  const name = textAt(object, 'spec', 'destination', 'name');
-  return { ...(server && { server }), ...(name && { name }) };
 }
 
 export function withParents(chosen: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): ApplicationFacts[] {

@@ -9,6 +9,7 @@ import { counted } from '../../model/counted.ts';
 import { GUARDED, UNGUARD } from '../../model/hold-mark.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { createObject, patchObject } from '../../changes/index.ts';
+import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { showLine } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ADMISSION, isAsWanted, POLICY } from './guard-policy.ts';
@@ -66,7 +67,7 @@ export const kubeGuard = defineAction<ReadWorld, Input, Seen>({
     ]);
     const [home, all, sets, named, policy] = found;
     const marks = new Set([...(home ? [home] : []), ...all, ...sets].flatMap(deployersOf));
-    const applications = named.filter((one) => isInCluster(one) || namesOf(one).some((name) => marks.has(name)));
+    const applications = named.filter((one) => !deploysElsewhere(one) || namesOf(one).some((name) => marks.has(name)));
     // a claim that lives with its pod must be able to go with it, and a backup that cannot clean up makes no next one
     const claims = all.filter((one) => !isWorkClaim(one) && !isOfOnePod(one));
     // an operator deletes its own sets, and makes them anew, when they cannot be changed otherwise
@@ -97,13 +98,6 @@ function operatorsOf(objects: readonly KubeObject[]): string[] {
 
 function notKept([first = '', ...more]: readonly string[]): string {
   return `Not guarded: ${first}${more.length > 0 ? ` and ${more.length} more` : ''}. If somebody deletes it, its pods stop. The guarded claims stay`;
-}
-
-const IN_CLUSTER = ['https://kubernetes.default.svc', 'in-cluster'];
-
-function isInCluster(application: KubeObject): boolean {
-  const destination = fieldOf(application, 'spec', 'destination');
-  return IN_CLUSTER.includes(textAt(destination, 'server') ?? textAt(destination, 'name') ?? '');
 }
 
 /** Argo CD may know its own cluster by any name. Then only the marks on what it has deployed tell. */

@@ -1,4 +1,5 @@
-import { deploysElsewhere, marksOf } from '../../inventory/argocd-marks.ts';
+import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
+import { marksOf } from '../../inventory/argocd-marks.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';

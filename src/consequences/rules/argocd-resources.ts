@@ -1,4 +1,4 @@
-import { deploysElsewhere } from '../../inventory/argocd-marks.ts';
+import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { applicationOf } from '../../inventory/deployed.ts';

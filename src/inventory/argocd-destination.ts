@@ -1,0 +1,39 @@
+import type { KubeObject } from '../ports/read-world.ts';
+import { textAt } from './fields.ts';
+
+/** Where an Application deploys to, as its own object says it. */
+export interface Destination {
+  readonly server?: string;
+  readonly name?: string;
+}
+
+/** The `spec.destination` of an Application, without fields that are empty. */
+export function targetOf(object: KubeObject): Destination {
+  const server = textAt(object, 'spec', 'destination', 'server');
+  const name = textAt(object, 'spec', 'destination', 'name');
+  return { ...(server && { server }), ...(name && { name }) };
+}
+
+const IN_CLUSTER = /^https:\/\/kubernetes\.default(?:\.svc(?:\.cluster\.local)?)?$/;
+
+/** The cluster on which Argo CD itself runs. */
+export function isInCluster({ server, name }: Destination): boolean {
+  if (name !== undefined) return name === 'in-cluster';
+  return server === undefined || IN_CLUSTER.test(plainServer(server));
+}
+
+/** Whether an Application deploys to another cluster than that of its Argo CD. */
+export function deploysElsewhere(application: KubeObject): boolean {
+  return !isInCluster(targetOf(application));
+}
+
+/**
+ * One spelling for each server. People register a cluster several times by adding a query to its address (argo-cd#2288).
+ * The path stays: a proxy tells clusters apart by it.
+ */
+export function plainServer(server: string): string {
+  return server
+    .toLowerCase()
+    .replace(/\/*(?:[?#].*)?$/, '')
+    .replace(/^(https:\/\/[^/]+?)\.?(?::443)?(?=\/|$)/, '$1');
+}
