@@ -40,6 +40,21 @@ describe('an Argo CD Application that syncs', () => {
       );
   });
 
+  test.each([
+    ['argocd.argoproj.io/hook', 'PreSync'],
+    ['helm.sh/hook', 'pre-install'],
+    ['argocd.argoproj.io/sync-options', 'Replace=true,Force=true'],
+  ])('makes a kept claim with %s: %s anew, on an empty volume', (key, value) => {
+    const app = application({ spec: { syncPolicy: {} } });
+    const doubts = (annotations: Record<string, string>) =>
+      after(
+        [app, ...claimed('uploads', 'Retain', { annotations })],
+        patching(app, { operation: { sync: { revision: 'HEAD' } } }),
+      ).filter((one) => one.startsWith('Application'));
+    expect(doubts({ [key]: value })).toEqual(['Application argocd/shop: empties, maybe']);
+    expect(doubts({})).toEqual([]);
+  });
+
   test('knows what it would prune only by a young comparison, and after a freeze only by one that was asked for', () => {
     const automation = { spec: { syncPolicy: { automated: { prune: true } } } };
     const found = (minutesAgo: number, annotations: Record<string, string>) => {

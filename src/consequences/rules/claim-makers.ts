@@ -7,8 +7,8 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent } from '../rule.ts';
-import { isKind, isSuspended, keyOf, type Thing } from '../thing.ts';
-import { isInSource, namedIn } from './argocd-resources.ts';
+import { isHook, isKind, isSuspended, keyOf, type Thing } from '../thing.ts';
+import { optionsOf, isInSource, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
@@ -156,8 +156,12 @@ export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: Cluster
   const sets = setsWithMember(is);
   const deployed = sets.length > 0 ? [claim] : [claim, ...setsWithMember(was)];
   const applications = view.ofKind('argoproj.io', 'Application').filter(goesOn);
+  // the view still has the Application as it was before it is thawed, or asked to sync
+  const isReplaced = isHook(claim) || optionsOf(claim).includes('Force=true');
+  const started = is && isReplaced && isKind(is, 'argoproj.io', 'Application') && goesOn(is) ? [is] : [];
   return [
     ...sets,
+    ...started,
     ...applications.filter((one) => deployed.some((thing) => isInSource(one, thing, view))),
     ...fluxIn(view).filter((one) => goesOn(one) && deployed.some(deploysWith(one))),
   ];
