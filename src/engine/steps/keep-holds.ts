@@ -1,4 +1,6 @@
+import { otherWriterOf } from '../../inventory/writer.ts';
 import { UNDONE } from '../../model/journal.ts';
+import { labelOf } from '../../model/object-ref.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import { alone } from '../questions/approvals.ts';
 import type { RunContext } from './run-context.ts';
@@ -67,11 +69,14 @@ async function askWhatNow(planned: PlannedStep, instance: Instance, context: Run
   const since = isUndone
     ? 'then undone by drctl undo'
     : `has been changed since${planned.because === '' ? '' : ` (${planned.because})`}`;
+  const object = isUndone ? undefined : changesOf(planned)[0]?.object;
+  const who = object && (await otherWriterOf(object, context.planning.world));
+  const by = object && who !== undefined ? `. ${labelOf(object)} may have been changed by ${who}` : '';
   const answer = await context.asker.ask({
     kind: 'hold',
     planned,
     about: { step: id, items: planned.items },
-    text: `"${step.title}" was done, and ${since}. Do it again?`,
+    text: `"${step.title}" was done, and ${since}${by}. Do it again?`,
     choices: [
       { value: 'again', label: 'Do it again now, with the changes above' },
       { value: 'go-on', label: 'Leave it as it is now, and go on', reason: true },
