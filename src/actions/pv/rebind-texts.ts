@@ -1,5 +1,5 @@
 import type { Match } from '../../inventory/match.ts';
-import { isProvisioned, isYounger } from '../../inventory/new-volumes.ts';
+import { isProvisioned, isRestored, isYounger } from '../../inventory/new-volumes.ts';
 import type { Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { otherDisks } from '../next.ts';
@@ -10,13 +10,14 @@ export function whyRebind(
   namespace: string,
   matches: readonly Match[],
   items: number,
+  situation: Situation,
 ): { because: string; wrong?: string; ifNo?: string } {
   const newer = matches.filter((match) => match.newer).length;
   const off = matches.filter((match) => !isOnOwnVolume(match)).length;
   if (off === 0) return { because: `${items} of ${matches.length} claims need something more` };
   return {
     because: offText(off, newer, matches.length),
-    wrong: newer > 0 ? newText(off, newer) : goneText(off),
+    wrong: `${newer > 0 ? newText(off, newer) : goneText(off)}. ${leftText(matches, newer > 0, situation)}`,
     ifNo: otherDisks(namespace),
   };
 }
@@ -29,13 +30,19 @@ function offText(off: number, newer: number, all: number): string {
 function newText(off: number, newer: number): string {
   const others = off - newer;
   const more = others === 0 ? '' : `, and ${others} more ${others === 1 ? 'is' : 'are'} on no volume`;
-  return `${counted(newer, 'claim')} ${newer === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}${more}. The OLD volumes are still there`;
+  return `${counted(newer, 'claim')} ${newer === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}${more}`;
 }
 
 function goneText(count: number): string {
-  return count === 1
-    ? '1 claim is gone, or on no volume. Its OLD volume is still there'
-    : `${count} claims are gone, or on no volume. Their OLD volumes are still there`;
+  return count === 1 ? '1 claim is gone, or on no volume' : `${count} claims are gone, or on no volume`;
+}
+
+function leftText(matches: readonly Match[], hasNewer: boolean, situation: Situation): string {
+  const off = matches.filter((match) => !isOnOwnVolume(match));
+  const copies = off.filter(({ own }) => own?.cloud && isRestored(own.cloud, situation)).length;
+  if (copies > 0) return `${counted(copies, 'claim')} would get a volume that was made from a snapshot`;
+  if (hasNewer) return 'The OLD volumes are still there';
+  return off.length === 1 ? 'Its OLD volume is still there' : 'Their OLD volumes are still there';
 }
 
 /** Without a cloud nobody can tell here whether these are empty. They were restored, or a person has given up what they had. */

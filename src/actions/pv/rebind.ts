@@ -313,7 +313,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   return {
     effect: 'changes',
     items,
-    ...whyRebind(given.namespace, matches, items.length),
+    ...whyRebind(given.namespace, matches, items.length, situation),
     ...gone,
     ...(minds.length > 0 && { mind: minds.join('. ') }),
     evidence: [

@@ -39,7 +39,10 @@ export function alreadyThere(
     return {
       effect: 'blocked',
       because: `claim ${hollow.join(', ')} names a PersistentVolume that is not there, and Velero restores no data into a claim that is there`,
-      next: [`delete the claim, and resume: kubectl -n ${given.namespace} delete pvc ${hollow.join(' ')}`],
+      next: [
+        stopSetLine(given.namespace),
+        `delete the claim, and resume: kubectl -n ${given.namespace} delete pvc ${hollow.join(' ')}`,
+      ],
     };
   return {
     effect: 'blocked',
@@ -53,7 +56,13 @@ export function deadVolumeLines(namespace: string, claims: readonly RestoredClai
   const dead = claims.filter(({ state, backup }) => state === 'gone' && backup !== undefined);
   if (dead.length === 0) return [];
   return [
+    stopSetLine(namespace),
     `before another try, delete each claim whose disk is gone: kubectl -n ${namespace} delete pvc ${dead.map(({ name }) => name).join(' ')}`,
     `then its PersistentVolume, if that is left: kubectl delete pv ${dead.flatMap(({ on }) => on?.[0] ?? []).join(' ')}`,
   ];
+}
+
+/** A StatefulSet makes a deleted claim again within seconds. */
+function stopSetLine(namespace: string): string {
+  return `if a StatefulSet has that claim, stop it first, or it starts on an empty disk. Scale it up again once the claim is restored: kubectl -n ${namespace} scale statefulset NAME --replicas=0`;
 }
