@@ -44,10 +44,16 @@ export async function withEarlierVolumes(
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const byClaim = Map.groupBy(pvs, ({ claim }) => `${claim?.namespace ?? ''}/${claim?.name ?? ''}`);
   const traces = await tracesOf([...earlier.values(), ...claims.map(labelOf)], world);
+  const disks = new Map(pvs.map(({ name, handle }) => [name, ec2VolumeIdOf(handle)]));
+  const used = new Set(disks.values());
   const doubts: Planned[] = [];
   const resolved = claims.map((claim) => {
     const from = earlier.get(claim.name);
-    if (from === undefined || claim.chosen !== undefined) return claim;
+    if (from === undefined) return claim;
+    const tagged = (traces.get(from) ?? []).flatMap(({ id, disk }) => (id === disk ? id : []));
+    // a person may choose among the disks of the earlier name
+    if (claim.chosen !== undefined)
+      return tagged.includes(disks.get(claim.chosen) ?? claim.chosen) ? { ...claim, from } : claim;
     const own = byClaim.get(labelOf(claim)) ?? [];
     const moved = own.find(({ movedFrom }) => movedFrom === from);
     if (moved && moved.phase !== 'Released') return { ...claim, from, chosen: moved.name };
@@ -65,9 +71,9 @@ export async function withEarlierVolumes(
             impactAt,
           );
     if (only && doubt === undefined) return { ...claim, from, chosen: only.name };
-    doubts.push(
-      askWhich(claim, `${labelOf(claim)} is to get the volume of ${from}, but ${doubt ?? ''}`, [...all, ...rest]),
-    );
+    const because = `${labelOf(claim)} is to get the volume of ${from}, but ${doubt ?? ''}`;
+    const bare = tagged.filter((id) => !used.has(id));
+    doubts.push(askWhich(claim, because, { earlier: all, own: rest, bare }, impactAt));
     return claim;
   });
   const [unclear] = doubts;
@@ -133,21 +139,37 @@ function rivalOf(
   return rival && `${rival.id} has the tags of one of these claims too, and may have later data than ${pv.name}`;
 }
 
-function askWhich(claim: ExpectedClaim, because: string, all: readonly PvFacts[]): Planned {
-  const choices = all.map(
-    (pv) => `if ${pv.name} (made ${pv.createdAt ?? '?'}) is right: --choose ${labelOf(claim)}=${pv.name}`,
-  );
+interface Offers {
+  /** Of the earlier name. */
+  readonly earlier: readonly PvFacts[];
+  /** Of the new name. */
+  readonly own: readonly PvFacts[];
+  /** Ids of disks with the tags of the earlier name, and without a PersistentVolume. */
+  readonly bare: readonly string[];
+}
+
+function askWhich(
+  claim: ExpectedClaim,
+  because: string,
+  { earlier, own, bare }: Offers,
+  impactAt: string | undefined,
+): Planned {
+  const choose = `--choose ${labelOf(claim)}=`;
+  const offer = ({ name, createdAt = '?' }: PvFacts, what: string): string =>
+    `if ${name} (made ${createdAt}, ${what}) is right: ${choose}${name}`;
+  const rebuild = 'add a step with pv/rebuild before this one, unless there is one. Then name the disk';
   return {
     effect: 'blocked',
     because,
     next: [
       'see all that survived: drctl volumes',
-      ...choices,
-      ...(all.length === 0
-        ? [
-            `if you find its disk, add a step with pv/rebuild before this one, unless there is one. Then name the disk: --choose ${labelOf(claim)}=VOLUME`,
-          ]
-        : []),
+      ...earlier.map((pv) => offer(pv, 'of the earlier name')),
+      ...bare.map(
+        (id) =>
+          `${id} has the tags of the earlier name, perhaps for another cluster. If it is right, ${rebuild}: ${choose}${id}`,
+      ),
+      ...(earlier.length + bare.length === 0 ? [`if you find its disk, ${rebuild}: ${choose}VOLUME`] : []),
+      ...own.map((pv) => offer(pv, isOld(pv.createdAt, impactAt) ? 'of the new name' : 'NEW, and perhaps empty')),
     ],
   };
 }

@@ -78,3 +78,20 @@ it('asks where the volume that was moved once is unused, and the claim has had a
   const later = pvObject({ name: 'pv-1', claim: 'store/files', handle: 'vol-1' });
   expect(blockedBecause(await plan([moved, later]))).toContain('a volume of its own: pv-1');
 });
+
+it('names the disk of the earlier name before a new volume, which it marks', async () => {
+  const made = pvObject({ name: 'pv-new', claim: 'store/files', handle: 'vol-new' });
+  const fresh = { ...made, metadata: { ...made.metadata, creationTimestamp: '2026-11-20T11:00:00Z' } };
+  expect(blockedBecause(await plan([fresh]))).toMatch(/store\/files=vol-0[^]*pv-new \(made .*NEW/);
+});
+
+it.each(['pv-0', 'vol-0'])('needs no override where a person chooses %s of the earlier name', async (files) => {
+  const still = {
+    objects: [nodeObject(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'store' } }, since],
+    volumes: [ec2VolumeFor('vol-0', 'uploads')],
+  };
+  const input = { namespace: 'store', claims: ['files'], from: { files: 'shop/uploads' }, choose: { files } };
+  expect(changesIn(await planIn(pvRebind, input, still, IMPACT)).at(-1)?.after).toMatchObject({
+    spec: { volumeName: 'pv-0' },
+  });
+});
