@@ -19,7 +19,16 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
       all.filter((one) => !isRestoredByStep(one)),
       at,
     );
-  return [chosenInstead, withoutPod, ageOfOthers, byTagsAlone, byNameAlone, madeShortlyBefore, onSomeNode]
+  return [
+    chosenInstead,
+    onTerminating,
+    withoutPod,
+    ageOfOthers,
+    byTagsAlone,
+    byNameAlone,
+    madeShortlyBefore,
+    onSomeNode,
+  ]
     .map((note) => note(claims, at))
     .join('');
 }
@@ -42,6 +51,13 @@ function onSomeNode(claims: readonly ClaimFacts[], { chosen, pvs, nodes, since }
   });
   const others = more.length > 0 ? ` and ${more.length} more` : '';
   return first ? `; drctl has not seen which node has the folder with the data of ${first.name}${others}` : '';
+}
+
+/** With policy Delete this is a finding of its own. */
+function onTerminating(claims: readonly ClaimFacts[], { pvs }: Indexed): string {
+  const [first, ...more] = claims.filter(({ volumeName = '' }) => pvs.get(volumeName)?.terminating);
+  const others = more.length > 0 ? ` (and ${more.length} more)` : '';
+  return first ? `; the PersistentVolume of ${first.name}${others} is Terminating, and goes when its claim does` : '';
 }
 
 /** They may be of members that a set had once, or of some that it should have and nobody has started. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { ORDERS } from '../../inventory/custom-kinds.ts';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { numberAt, fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { type Guard, isOverridden, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
@@ -322,7 +322,11 @@ async function triedOver(
   if (!isConflict(first)) return { object: manifest, dryRun: first };
   const object = likeLive(live, manifest) as KubeObject;
   const second = await kube.dryRun({ verb: 'apply', object, force });
-  if (!isConflict(second) || !(isOwn(second.refused) || isTaken(second.refused))) return { object, dryRun: second };
+  // pv/rebind gives a set back the members that somebody else had given it
+  const [said, runs] = [manifest, live].map((one) => numberAt(one, 'spec', 'replicas'));
+  const dropsMembers = live.kind === 'StatefulSet' && said !== undefined && said < (runs ?? 0);
+  if (!isConflict(second) || !((isOwn(second.refused) && !dropsMembers) || isTaken(second.refused)))
+    return { object, dryRun: second };
   return { object, force: true, dryRun: await kube.dryRun({ verb: 'apply', object, force: true }) };
 }
 

@@ -1,5 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { numberAt } from '../../inventory/fields.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
@@ -10,12 +11,13 @@ import { claimsIn } from './expected-claims.ts';
 
 /**
  * A StatefulSet may run with more members than its manifest says, for example under an autoscaler. Returns those of its claims for which
- * a volume waits.
+ * a volume waits, or that have one from before the incident start: claim or volume may be Terminating.
  */
 export async function furtherMembers(
   manifests: readonly KubeObject[],
   namespace: string,
   kube: KubeReader,
+  impactAt: string | undefined,
 ): Promise<ExpectedClaim[]> {
   const said = manifests.filter((one) => one.kind === 'StatefulSet' && numberAt(one, 'spec', 'replicas') !== undefined);
   if (said.length === 0) return [];
@@ -28,8 +30,10 @@ export async function furtherMembers(
   });
   if (claims.length === 0) return [];
   const volumes = await kube.facts('v1', 'PersistentVolume', {}, pvFactsOf);
-  const waiting = new Set(
-    volumes.flatMap(({ claim, phase }) => (phase !== 'Bound' && claim?.namespace === namespace ? claim.name : [])),
+  const known = new Set(
+    volumes.flatMap(({ claim, phase, createdAt }) =>
+      (phase !== 'Bound' || !isMadeAfter(createdAt, impactAt)) && claim?.namespace === namespace ? claim.name : [],
+    ),
   );
-  return claims.filter(({ name }) => waiting.has(name));
+  return claims.filter(({ name }) => known.has(name));
 }

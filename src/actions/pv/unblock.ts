@@ -177,9 +177,13 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
   ];
 }
 
+const PAUSE_FIRST = 'note the replicas of its StatefulSet. If an operator runs it, pause that until the claim is back';
+
 /** While its pod runs, a deleted claim stays, or is made anew on an empty volume. */
 function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] {
-  if (users.length > 0) return users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod)}`);
+  const pause = users.some(({ owner }) => owner?.kind === 'StatefulSet') ? [PAUSE_FIRST] : [];
+  if (users.length > 0)
+    return [...pause, ...users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod)}`)];
   // the claims of a StatefulSet end with the number of their member
   const kind = /-\d+$/.test(name) ? 'statefulset' : 'deployment';
   return [

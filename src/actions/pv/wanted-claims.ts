@@ -68,7 +68,7 @@ export async function wantedClaims(
   );
   const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases, objects) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
-  const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint));
+  const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint), situation.impactAt);
   const uses = usesIn(
     withSaved(
       files.map(({ object }) => object),

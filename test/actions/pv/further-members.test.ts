@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import { furtherMembers } from '../../../src/actions/pv/further-members.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { ec2VolumeFor, namespaceObject, nodeObject, pvObject, setObject } from '../../inventory/objects.ts';
+import { stillWorld } from '../../inventory/still-world.ts';
 import { changesIn, planIn } from '../planning.ts';
 
 it.each([
@@ -22,4 +24,19 @@ it.each([
   );
   const claims = changesIn(planned).filter(({ object }) => object.kind === 'PersistentVolumeClaim');
   expect(claims.map(({ object }) => object.name)).toEqual(names.slice(0, count));
+});
+
+it.each([
+  ['2026-11-01T00:00:00Z', ['data-kafka-1']],
+  ['2026-11-20T11:00:00Z', []],
+])('a further member is still Bound to a volume of %s', async (creationTimestamp, names) => {
+  const pv = pvObject({ claim: 'shop/data-kafka-1', phase: 'Bound' });
+  const objects = [setObject({ replicas: 2 }), { ...pv, metadata: { ...pv.metadata, creationTimestamp } }];
+  const found = await furtherMembers(
+    [setObject({ replicas: 1 })],
+    'shop',
+    stillWorld({ objects }).kube('cluster'),
+    '2026-11-20T10:00:00Z',
+  );
+  expect(found.map(({ name }) => name)).toEqual(names);
 });
