@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { kubeApply } from '../../../src/actions/kube/apply.ts';
 import { guardLabel } from '../../../src/model/action.ts';
-import { namespaceObject } from '../../inventory/objects.ts';
+import { namespaceObject, setObject } from '../../inventory/objects.ts';
 import { itemsOf, planIn } from '../planning.ts';
 
 const live = {
@@ -35,4 +35,22 @@ it('takes fields over that somebody has set since, once a person says that the m
   expect(guard && guardLabel(guard)).toBe('conflict:ConfigMap/shop/cfg');
   const overrides = [{ guard: 'conflict:ConfigMap/shop/cfg', evidence: guard?.evidence ?? '' }];
   expect(itemsOf(await plan({ overrides })).map(({ key }) => key)).toEqual(['ConfigMap/shop/cfg']);
+});
+
+it.each([
+  [1, 'blocked'],
+  [4, 'changes'],
+])('drctl has started three members, and the manifest says %d: %s', async (replicas, effect) => {
+  const own = 'Apply failed with 1 conflict: conflict with "drctl" using apps/v1: .spec.replicas';
+  const object = setObject({ replicas });
+  const planned = await planIn(
+    kubeApply,
+    { path: '/m' },
+    {
+      objects: [namespaceObject(), setObject({ replicas: 3 })],
+      files: [{ path: '/m/set.json', text: JSON.stringify(object) }],
+      dryRun: (write) => Promise.resolve('force' in write && write.force ? { object } : { refused: own, status: 409 }),
+    },
+  );
+  expect(planned.effect).toBe(effect);
 });
