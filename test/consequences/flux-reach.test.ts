@@ -131,3 +131,35 @@ test.each<[string, JsonObject]>([
   expect(follows(id)).toEqual([ASKS]);
   expect(follows(id.replace('flux-system', 'wiki'))).toEqual([]);
 });
+
+test.each([
+  ['itself', 'root', []],
+  ['through a child', 'apps', [kustomization('apps', {}, of('root'))]],
+  [
+    'through one that waits for it',
+    'apps',
+    [
+      kustomization(
+        'apps',
+        { dependsOn: [{ name: 'root' }] },
+        { status: { conditions: [{ type: 'Ready', status: 'False' }] } },
+      ),
+    ],
+  ],
+])('a Kustomization that goes on deploys an Application for another cluster %s', (_, maker, below) => {
+  const root = kustomization('root', { suspend: true });
+  const application = make('argoproj.io/v1alpha1 Application argocd/bank', {
+    ...of(maker),
+    spec: { destination: { server: 'https://spoke.example', namespace: 'bank' } },
+    status: { resources: [{ version: 'v1', kind: 'PersistentVolumeClaim', namespace: 'bank', name: 'orders' }] },
+  });
+  expect(after([root, ...below, application], patching(root, RESUME)).join('\n')).toMatch(/bank\/orders.*: unknown/);
+});
+
+test('another shard applies what has waited', () => {
+  const bank = kustomization('bank', {});
+  const follows = (key: string) =>
+    after([bank, ...claimed('orders', 'Delete', of('bank'))], patching(bank, { metadata: { labels: { [key]: 'b' } } }));
+  expect(follows('sharding.fluxcd.io/key').join()).toContain('shop/orders');
+  expect(follows('team')).toEqual([]);
+});

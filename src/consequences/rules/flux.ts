@@ -19,7 +19,7 @@ import {
   VALUES,
   tellsFlux,
 } from './flux-resources.ts';
-import { dataInReach, doubtsAbout } from './reach.ts';
+import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
 
 const GROUPS = new Set([KUSTOMIZE, HELM, SOURCE]);
@@ -112,20 +112,19 @@ function unreadReaders(values: Thing, view: ClusterView): Reaction[] {
  * `why` is a sentence that says why the deployer acts.
  */
 function mayLose(deployer: Thing, why: string, view: ClusterView): Reaction[] {
-  return [
-    ...afterReady(deployer, view),
-    ...doubtsAbout(dataInReach([deployer], view), `${nameOf(deployer)} may delete it: ${why}`, view),
-    ...doubtElsewhere(deployer, why),
-  ];
+  return [...afterReady(deployer, view), ...inReachOf(deployer, why, view)];
+}
+
+/** It may deploy Applications of Argo CD for other clusters, and switch their sync on again. */
+function inReachOf(deployer: Thing, why: string, view: ClusterView): Reaction[] {
+  const data = [...dataInReach([deployer], view), ...dataElsewhere(deployer, view)];
+  return [...doubtsAbout(data, `${nameOf(deployer)} may delete it: ${why}`, view), ...doubtElsewhere(deployer, why)];
 }
 
 /** Other deployers may wait until this one is Ready. Returns what they may then delete. */
 function afterReady(deployer: Thing, view: ClusterView): Reaction[] {
   const why = `it waits for ${nameOf(deployer)} (dependsOn), and then applies what its source holds now`;
-  return dependentsOf(deployer, view).flatMap((one) => [
-    ...doubtsAbout(dataInReach([one], view), `${nameOf(one)} may delete it: ${why}`, view),
-    ...doubtElsewhere(one, why),
-  ]);
+  return dependentsOf(deployer, view).flatMap((one) => inReachOf(one, why, view));
 }
 
 /** `wait` and `timeout` change nothing of what it deploys. But after any change it tries again, and may be Ready. */
@@ -162,8 +161,13 @@ function isOther(was: Thing, is: Thing): boolean {
   );
 }
 
-/** By these annotations a HelmRelease upgrades although nothing has changed, or tries again after it has given up. */
+/**
+ * By these annotations a HelmRelease upgrades although nothing has changed, or tries again after it has given up. With another shard it gets
+ * another controller, which applies all that waited.
+ */
 function isForced(was: Thing, is: Thing): boolean {
+  const [from, to] = [was, is].map(({ object }) => object.metadata.labels?.['sharding.fluxcd.io/key']);
+  if (from !== to) return true;
   return ['forceAt', 'resetAt'].some((word) => {
     const [before, after] = [was, is].map(({ object }) => object.metadata.annotations?.[`reconcile.fluxcd.io/${word}`]);
     return after !== undefined && after !== before;
