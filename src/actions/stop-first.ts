@@ -1,12 +1,12 @@
 import type { Planned } from '../model/action.ts';
-import { isForbidden } from '../ports/read-world.ts';
+import { isForbidden, isTooSlow, isUnanswered } from '../ports/read-world.ts';
 
-/** Gives what the read gives, or nothing where the right to it is missing. */
+/** Gives what the read gives, or nothing where it is forbidden or fails. */
 export type IfAllowed = <One>(read: Promise<readonly One[]>) => Promise<readonly One[]>;
 
 /**
- * Some reads can only show more deployers. If such a read is forbidden, the step first stops the deployers that it knows.
- * A forbidden read never counts as "nothing there": when nothing is left to stop, this throws the CannotSee of that read.
+ * Some reads can only show more deployers. If such a read is forbidden or fails, the step first stops the deployers that it knows.
+ * That read never counts as "nothing there": when nothing is left to stop, this throws the CannotSee of that read.
  * Until then, `unseen` holds the message of that error for the plan.
  */
 export async function stopFirst<Seen extends object>(
@@ -16,7 +16,7 @@ export async function stopFirst<Seen extends object>(
   const refusals: Error[] = [];
   const seen = await observe((read) =>
     read.catch((error: unknown) => {
-      if (!(error instanceof Error) || !isForbidden(error)) throw error;
+      if (!(error instanceof Error) || isTooSlow(error) || !(isForbidden(error) || isUnanswered(error))) throw error;
       refusals.push(error);
       return [];
     }),

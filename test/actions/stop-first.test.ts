@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { argocdFreeze } from '../../src/actions/argocd/freeze.ts';
 import { fluxReconciliation } from '../../src/actions/flux/reconciliation.ts';
+import { stopFirst } from '../../src/actions/stop-first.ts';
+import type { Planned } from '../../src/model/action.ts';
+import { CannotSee } from '../../src/world/trouble.ts';
 import { app, controller } from './argocd/hub.ts';
 import { kustomization, release } from './flux/objects.ts';
 import { itemsOf, planIn } from './planning.ts';
@@ -36,3 +39,17 @@ describe('without the right to a read that could only show more deployers', () =
     await expect(planning).rejects.toThrow('cannot see Deployment');
   });
 });
+
+it.each(['server', 'throttled', 'unreachable'] as const)(
+  'a read that fails (%s) only keeps the step from ending',
+  async (trouble) => {
+    const error = new CannotSee('helmreleases', { trouble, reason: 'no', effect: 'not-performed', again: true });
+    const look = (planned: Planned) =>
+      stopFirst(
+        (ifAllowed) => ifAllowed(Promise.reject(error)),
+        () => planned,
+      );
+    expect(await look({ effect: 'changes', items: [] })).toEqual({ unseen: error.message });
+    await expect(look({ effect: 'satisfied', because: '' })).rejects.toBe(error);
+  },
+);

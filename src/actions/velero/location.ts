@@ -116,7 +116,7 @@ function plan(given: Input, { locations, unfinished, down, only }: Seen, situati
             holdItems(
               heldOf(one),
               'ReadOnly',
-              'no backup in it expires or is deleted. No new one is made there, of any namespace',
+              'this Velero deletes no backup in it, and makes no new one there, of any namespace. Other clusters can still delete there',
               situation,
             ),
           )
