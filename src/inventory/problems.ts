@@ -1,6 +1,6 @@
 import { MOVED_TAGS, OWNER_TAGS } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
-import { retainLine } from '../model/retain-line.ts';
+import { saveLine } from '../model/retain-line.ts';
 import {
   type Candidate,
   type ExpectedClaim,
@@ -88,7 +88,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       {
         code: 'no-volume',
         text: survey.cloud
-          ? `no PersistentVolume and no EC2 volume names claim ${name}${elsewhere(claim, survey)}`
+          ? `no PersistentVolume and no EC2 volume names claim ${name}${elsewhere(claim, survey)}${dumpedText(claim)}`
           : `no PersistentVolume names claim ${name}. No cloud was asked: if its disks are in EC2, give the target a region`,
       },
     ];
@@ -155,7 +155,7 @@ function notFree(
 function keepingObject({ name, terminating }: PvFacts, deletion: string): string[] {
   if (!terminating) return [deletion];
   return [
-    `${name} is being deleted, and goes with that claim. Save it first: ${retainLine(name)} && kubectl get pv ${name} -o yaml > ${name}.yaml`,
+    `${name} is being deleted, and goes with that claim. Save it first: ${saveLine(name)}`,
     deletion,
     `once ${name} is gone, make it again: kubectl create -f ${name}.yaml`,
   ];
@@ -185,6 +185,14 @@ function elsewhere({ namespace, name }: ExpectedClaim, { cloud }: Survey): strin
   );
   if (theirs.length === 0) return '';
   return `; ${theirs.map((one) => `${one.id} does, in cluster ${one.clusters.join(' and ')}`).join(', ')}`;
+}
+
+/** The dump may be of another region or account. */
+function dumpedText({ dumps, dumpedOn = '' }: ExpectedClaim): string {
+  const { handle, zone } = dumps?.get(dumpedOn) ?? {};
+  return handle === undefined
+    ? ''
+    : `. The manifests say that it was on ${handle}${zone === undefined ? '' : `, in ${zone}`}`;
 }
 
 function nameOf({ pv, cloud, under }: Candidate): string {

@@ -17,3 +17,11 @@ export function retainAllLine(namespace: string): string {
   const range = `{range .items[?(@.spec.claimRef.namespace=="${namespace}")]}{.metadata.name}{"\\n"}{end}`;
   return `kubectl get pv -o jsonpath=${quoted(range)} | xargs -I{} ${retainLine('NAME').replace('NAME', '{}')}`;
 }
+
+/**
+ * Saves PersistentVolumes in a file with the name of the first. It keeps them before: a volume that somebody makes again from a file with
+ * policy Delete names a claim that is gone, and Kubernetes deletes its disk at once.
+ */
+export function saveLine(...volumes: readonly string[]): string {
+  return `${retainLine(...volumes)} && kubectl get pv ${volumes.join(' ')} -o yaml > ${volumes[0] ?? ''}.yaml`;
+}

@@ -4,13 +4,13 @@ import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
-import { stopLine } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { commandLine } from '../../model/quote.ts';
-import { retainAllLine, retainLine } from '../../model/retain-line.ts';
+import { retainAllLine, retainLine, saveLine } from '../../model/retain-line.ts';
 import { showLine, snapshotsLine, snapshotsOf, unusedClaimLine } from '../next.ts';
 import { renamedLines } from './earlier-names.ts';
+import { remakeLines, stopLines, terminatingLines } from './remake-lines.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
 const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => readonly string[]>> = {
@@ -86,7 +86,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     // a disk that a restore has made has no snapshot of its own
     const look = [snapshotsLine([own?.pv.handle ?? 'vol-…']), snapshotsOf(claim.namespace)];
     const name = own?.pv.name ?? 'NAME';
-    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it in the folder of the manifests, and later resume with --accept-definition and --because: kubectl get pv ${name} -o yaml > ${name}.yaml`;
+    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it in the folder of the manifests, and later resume with --accept-definition and --because: ${saveLine(name)}`;
     if (!live || live.terminating) return [...look, save, `if the disk is gone for good: ${drop}`];
     return [
       ...look,
@@ -99,10 +99,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
   'cannot-see-volume': () => ['give the target a region: drctl target add --help'],
   owner: volumeLine,
   size: sizeLines,
-  zone: (match) => [
-    ...volumeLine(match),
-    ...remakeLines(match.own?.pv.name ?? 'NAME', 'if it is the right disk', 'zone'),
-  ],
+  zone: (match) => [...volumeLine(match), ...remakeLines(match, 'if it is the right disk', 'zone')],
   'no-node': nodeLines,
   'volume-mode': modeLines,
   'access-modes': pvLine,
@@ -177,38 +174,6 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
   ];
 }
 
-const PAUSE_FIRST = 'note the replicas of its StatefulSet. If an operator runs it, pause that until the claim is back';
-
-/** While its pod runs, a deleted claim stays, or is made anew on an empty volume. */
-function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] {
-  const pause = users.some(({ owner }) => owner?.kind === 'StatefulSet') ? [PAUSE_FIRST] : [];
-  if (users.length > 0)
-    return [...pause, ...users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod)}`)];
-  // the claims of a StatefulSet end with the number of their member
-  const kind = /-\d+$/.test(name) ? 'statefulset' : 'deployment';
-  return [
-    `see what uses the claim, under "Used By": kubectl -n ${namespace} describe pvc ${name}`,
-    `if something does, stop it, with its name for NAME: kubectl -n ${namespace} scale ${kind} NAME --replicas=0`,
-  ];
-}
-
-/** For several at once: each volume that is left out costs one more run. One file a volume, so that none is written over. */
-function terminatingLines(matches: readonly Match[]): string[] {
-  const volumes = matches.map(({ own }) => own?.pv.name ?? 'NAME');
-  const claims = matches.flatMap(({ live }) => (live && !live.terminating ? live.name : []));
-  const where = `kubectl -n ${matches[0]?.claim.namespace ?? ''}`;
-  const [claim, isGone] =
-    matches.length === 1
-      ? ['its claim', 'the volume is gone, put that file']
-      : ['their claims', 'the volumes are gone, put these files'];
-  return [
-    ...volumes.map((name) => `keep its object: kubectl get pv ${name} -o yaml > ${name}.yaml`),
-    ...new Set(matches.filter(({ live }) => live).flatMap(stopLines)),
-    ...(claims.length > 0 ? [`then delete ${claim}: ${where} delete pvc ${claims.join(' ')}`] : []),
-    `once ${isGone} among the manifests, abort this run, and start namespace-deleted again, which makes each volume anew. If no other volume is left, skip its step retain`,
-  ];
-}
-
 /** Where each disk has the tag of another cluster, one flag answers for all claims. */
 function lostClusterLines({ candidates }: Match): string[] {
   const names = candidates
@@ -244,7 +209,8 @@ export function overLines({ name, claim: user }: PvFacts, { claim }: Pick<Match,
 }
 
 /** EC2 has said where its disk is. Of any other, the PersistentVolume may name a place that is called otherwise now. */
-function nodeLines({ own, claim }: Match): string[] {
+function nodeLines(match: Match): string[] {
+  const { own, claim } = match;
   const isOfNode = own?.pv.node !== undefined;
   const look = isOfNode ? 'see the nodes: kubectl get nodes' : `see the zones of the nodes: kubectl get nodes -L ${zoneKeyOf(own?.pv)}`; // prettier-ignore
   if (!own) return [look];
@@ -253,19 +219,10 @@ function nodeLines({ own, claim }: Match): string[] {
       look,
       `start a node in ${own.cloud.zone}. Or, for a copy in another zone, name a new snapshot of ${own.cloud.id} in namespace-deleted or cluster-lost: --choose ${claim.namespace}/${claim.name}=SNAPSHOT`,
     ];
-  const { name } = own.pv;
   return [
     look,
-    ...remakeLines(name, `if that ${isOfNode ? 'machine' : 'place'} has another name now`, 'name'),
+    ...remakeLines(match, `if that ${isOfNode ? 'machine' : 'place'} has another name now`, 'name'),
     ...(isOfNode ? ['if the machine is gone, so is the disk: look for a backup'] : []),
-  ];
-}
-
-/** Nobody can change where a PersistentVolume says that it is. */
-function remakeLines(name: string, condition: string, wrong: string): string[] {
-  return [
-    `${condition}, save the volume: kubectl get pv ${name} -o yaml > ${name}.yaml`,
-    `then correct the ${wrong} in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
   ];
 }
 

@@ -3,7 +3,7 @@ import { isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
-import { retainLine } from '../../model/retain-line.ts';
+import { retainLine, saveLine } from '../../model/retain-line.ts';
 import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { Evidence } from '../../model/question.ts';
@@ -185,9 +185,8 @@ export function survived(
 function backToLines(backup: string | undefined, old: readonly PvFacts[]): string[] {
   const names = old.flatMap(({ name, phase }) => (phase === 'Bound' ? [] : name));
   if (backup === undefined || names.length === 0) return [];
-  const save = `kubectl get pv ${names.join(' ')} -o yaml > ${names[0] ?? ''}.yaml`;
   return [
-    `to go back to backup ${backup} all the same, keep the disks, save their objects, and remove these. drctl may then stop once more at the disks, and you override that: ${retainLine(...names)} && ${save} && kubectl delete pv ${names.join(' ')}`,
+    `to go back to backup ${backup} all the same, keep the disks, save their objects, and remove these. drctl may then stop once more at the disks, and you override that: ${saveLine(...names)} && kubectl delete pv ${names.join(' ')}`,
   ];
 }
 

@@ -70,3 +70,19 @@ it('says that no cloud was asked, and offers the volumes of the manifests that a
     next: expect.arrayContaining([expect.stringContaining('--choose shop/data=share-0')]),
   });
 });
+
+it.each([
+  ['names a place that is not there', { driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' }],
+  ['names another zone than its disk', { zone: 'eu-west-1c' }],
+  ['is being deleted', { terminating: true }],
+])('a Bound volume that %s is saved only with policy Retain, and its set is stopped first', async (_, facts) => {
+  const objects = [
+    nodeObject(),
+    pvObject({ phase: 'Bound', policy: 'Delete', ...facts }),
+    claimObject({ volumeName: 'pv-0', uid: 'old-uid' }),
+  ];
+  const volumes = 'driver' in facts ? [] : [ec2VolumeFor('vol-0', 'data-kafka-0')];
+  expect(await adviceIn({ objects, volumes })).toMatch(
+    /Retain.* && kubectl get pv pv-0 -o yaml[^]*--replicas=0[^]*delete pvc/,
+  );
+});

@@ -1,0 +1,48 @@
+import type { Match } from '../../inventory/match.ts';
+import { stopLine } from '../../inventory/workloads.ts';
+import { saveLine } from '../../model/retain-line.ts';
+
+const PAUSE_FIRST = 'note the replicas of its StatefulSet. If an operator runs it, pause that until the claim is back';
+
+/** While its pod runs, a deleted claim stays, or is made anew on an empty volume. */
+export function stopLines({ claim: { namespace, name }, users = [] }: Match): string[] {
+  const pause = users.some(({ owner }) => owner?.kind === 'StatefulSet') ? [PAUSE_FIRST] : [];
+  if (users.length > 0)
+    return [...pause, ...users.map((pod) => `pod ${pod.name} uses the claim; ${stopLine(namespace, pod)}`)];
+  // the claims of a StatefulSet end with the number of their member
+  const kind = /-\d+$/.test(name) ? 'statefulset' : 'deployment';
+  return [
+    `see what uses the claim, under "Used By": kubectl -n ${namespace} describe pvc ${name}`,
+    `if something does, stop it, with its name for NAME: kubectl -n ${namespace} scale ${kind} NAME --replicas=0`,
+  ];
+}
+
+/** For several at once: each volume that is left out costs one more run. One file a volume, so that none is written over. */
+export function terminatingLines(matches: readonly Match[]): string[] {
+  const volumes = matches.map(({ own }) => own?.pv.name ?? 'NAME');
+  const claims = matches.flatMap(({ live }) => (live && !live.terminating ? live.name : []));
+  const where = `kubectl -n ${matches[0]?.claim.namespace ?? ''}`;
+  const [claim, isGone] =
+    matches.length === 1
+      ? ['its claim', 'the volume is gone, put that file']
+      : ['their claims', 'the volumes are gone, put these files'];
+  return [
+    ...volumes.map((name) => `keep its object: ${saveLine(name)}`),
+    ...new Set(matches.filter(({ live }) => live).flatMap(stopLines)),
+    ...(claims.length > 0 ? [`then delete ${claim}: ${where} delete pvc ${claims.join(' ')}`] : []),
+    `once ${isGone} among the manifests, abort this run, and start namespace-deleted again, which makes each volume anew. If no other volume is left, skip its step retain`,
+  ];
+}
+
+/** Nobody can change where a PersistentVolume says that it is. It goes only after its claim. */
+export function remakeLines(match: Match, condition: string, wrong: string): string[] {
+  const { own, live } = match;
+  const name = own?.pv.name ?? 'NAME';
+  return [
+    `${condition}, save the volume: ${saveLine(name)}`,
+    ...(live && own?.pv.phase === 'Bound' && live.volumeName === name
+      ? [...stopLines(match), `then delete the claim: kubectl -n ${live.namespace} delete pvc ${live.name}`]
+      : []),
+    `then correct the ${wrong} in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
+  ];
+}
