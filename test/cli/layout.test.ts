@@ -87,3 +87,8 @@ it('a page that is taller than the screen ends with its headline and its first c
   // a pipe has no height
   expect(withHeadAgain(page, undefined)).toBe(page);
 });
+
+it('the state is repeated too where the headline takes two lines', () => {
+  const head = 'SANDBOX, run 9arz\nRECOVERED, WITH EXCEPTIONS  Restore\n';
+  expect(withHeadAgain(`${head}a\nb\n`, 3)).toBe(`${head}a\nb\n\n${head}`);
+});

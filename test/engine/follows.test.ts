@@ -111,3 +111,10 @@ test('what depends on the answer is not named: nobody has given it yet', () => {
   const approvals = approved({ a: 'known', expire: 'known', start: 'known' });
   expect(followersOf('a', { phases, steps: {}, approvals })).toEqual(['do start']);
 });
+
+test('a step that is done again does not promise to pass the gates after it', () => {
+  const phases = [phase('only', [step('restore'), step('bind', { gate: BEFORE }), step('start')])];
+  const bind = { id: 'bind', startedAt: '', when: true, changes: [], because: '', end: 'done' } as const;
+  const found = followersOf('restore', { phases, steps: { bind }, approvals: approved({ start: 'known' }) });
+  expect(found).toEqual([expect.stringMatching(/^do bind.*ask/), 'do start']);
+});

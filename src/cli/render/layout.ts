@@ -82,7 +82,9 @@ export function withHeadAgain(page: string, rows: number | undefined): string {
   const lines = page.trimEnd().split('\n');
   if (!rows || lines.length < rows) return page;
   const at = lines.findIndex((line) => /^drctl (?!if-safe)/.test(line) && !line.endsWith('\\'));
-  return `${page}\n${[lines[0], ...(at > 1 ? lines.slice(at - 1, at + 1) : [])].join('\n')}\n`;
+  // a headline that is too wide has the place alone on its first line, and the state on the next
+  const head = lines.slice(0, lines[0]?.includes('  ') ? 1 : 2);
+  return `${page}\n${[...head, ...(at > 1 ? lines.slice(at - 1, at + 1) : [])].join('\n')}\n`;
 }
 
 const LABEL = 10;

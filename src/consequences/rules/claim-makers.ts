@@ -156,7 +156,7 @@ export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: Cluster
   const sets = setsWithMember(is);
   const deployed = sets.length > 0 ? [claim] : [claim, ...setsWithMember(was)];
   const applications = view.ofKind('argoproj.io', 'Application').filter(goesOn);
-  // the view still has the Application as it was before it is thawed, or asked to sync
+  // the view still has the Application as it was before its sync is switched on, or asked for
   const isReplaced = isHook(claim) || optionsOf(claim).includes('Force=true');
   const started = is && isReplaced && isKind(is, 'argoproj.io', 'Application') && goesOn(is) ? [is] : [];
   return [

@@ -27,7 +27,9 @@ export function followersOf(instance: string, ahead: Ahead): string[] {
   const enter = (phase: Phase, steps: readonly Step[]): void => {
     begun.add(phase.id);
     for (const one of steps) {
-      const does = whatItDoes(one, step, ahead);
+      // a later step has ended where this one is done again, and may have to be done again too
+      const isAgain = phase === own && one.gate !== undefined && hasEnded(ahead.steps[one.id]);
+      const does = isAgain ? 'may ask' : whatItDoes(one, step, ahead);
       if (does === 'asks') return;
       if (does === 'works') found.push(`${one.title}${scaleText(one, ahead)}`);
       if (does === 'may ask') found.push(`${one.title}${MAY_ASK}`);
