@@ -233,10 +233,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const snapshots = found.map(({ snapshot }) => snapshot);
   const claims = found.map(({ claim }) => claim.name);
   const unsaid = [
-    ...archiveText(claims, seen.objects),
     ...(snapshots.some(({ isCopied }) => isCopied) ? sinceText(snapshots) : []),
-    ...olderText(snapshots, seen.snapshots),
-    ...lateText(snapshots, situation),
     ...unsaidText(snapshots),
     ...guessed,
     ...unencryptedText(found, seen.classes),
@@ -254,7 +251,11 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
     wrong: `${are} gone. Snapshots are left`,
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
+    // a small screen leaves out `because`, and never this
     mind: [
+      ...archiveText(claims, seen.objects),
+      ...lateText(snapshots, situation),
+      ...olderText(snapshots, seen.snapshots),
       ...expiryText(snapshots),
       ...membersText(claims, seen.objects),
       'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',

@@ -72,7 +72,7 @@ export function membersText(claims: readonly string[], objects: readonly KubeObj
   const names = databasesOf(claims, objects).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   return names.length === 0
     ? []
-    : [`pv/rebind may stop if older data can harm newer data of ${[...new Set(names)].join(' or ')}`];
+    : [`A later step may stop if older data can harm newer data of ${[...new Set(names)].join(' or ')}`];
 }
 
 /** A run may wait at a question for longer than the backup lives. */

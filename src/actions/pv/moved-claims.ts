@@ -38,7 +38,12 @@ export async function withEarlierVolumes(
     const because = `"from" names ${stranger}, which is no claim of this step`;
     return {
       claims,
-      unclear: { effect: 'blocked', because, next: ['correct the name in the runbook'], lasting: true },
+      unclear: {
+        effect: 'blocked',
+        because,
+        next: ['correct the name in the runbook. The new claim stands left, and its earlier name right'],
+        lasting: true,
+      },
     };
   }
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);

@@ -3,6 +3,8 @@ import type { Planned, Situation } from '../../model/action.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { Evidence } from '../../model/question.ts';
 import { commandLine } from '../../model/quote.ts';
+import type { CloudSnapshot } from '../../ports/disks.ts';
+import { newestOfEach } from '../ebs/choose-snapshot.ts';
 import { snapshotsOf } from '../next.ts';
 import { type Adopted, BY_SNAPSHOTS, primariesIn } from './primaries.ts';
 import { isBoundByHand } from './rebind-changes.ts';
@@ -46,7 +48,7 @@ export function askPrimary(
   namespace: string,
   matches: readonly Match[],
   databases: readonly Adopted[],
-  running: readonly string[],
+  { running, copies }: { readonly running: readonly string[]; readonly copies: readonly CloudSnapshot[] },
 ): Planned | undefined {
   const open = openOf(matches, databases);
   const unclear = databases
@@ -65,16 +67,15 @@ export function askPrimary(
       own?.cloud?.id ?? own?.pv.handle ?? '?',
       own?.pv.capacity ?? '?',
       own?.cloud?.createTime ?? own?.pv.createdAt ?? '?',
-      own?.pv.phaseSince ?? '?',
     ]);
   return {
     effect: 'blocked',
-    ...questionOf(namespace, unclear),
+    ...questionOf(namespace, unclear, copies),
     lasting: true,
     evidence: [
       {
         title: `Members of ${namespace}/${name}. No volume tells which one was the primary`,
-        columns: ['member', 'claim', 'volume', 'size', 'made', 'in no use since'],
+        columns: ['member', 'claim', 'volume', 'size', 'made'],
         rows,
       },
     ],
@@ -148,6 +149,7 @@ function saying(by: string): string {
 function questionOf(
   namespace: string,
   { name, members, missing, copied, absent, by }: Adopted,
+  copies: readonly CloudSnapshot[],
 ): { because: string; next: string[] } {
   const database = `${namespace}/${name}`;
   if (absent === undefined && missing > 0)
@@ -178,6 +180,10 @@ function questionOf(
       copied.includes(absent)
         ? snapshotsOf(namespace)
         : `look for it; it may be under another claim: drctl volumes --namespace ${namespace}`,
+      ...newestOfEach(copies.filter(({ madeFor, state }) => madeFor.name === absent && state === 'completed')).map(
+        ({ id, startTime }) =>
+          `if ${id} is right (taken ${startTime.slice(0, 16)}Z): --choose ${namespace}/${absent}=${id}`,
+      ),
       `if you find its volume, or a snapshot: --choose ${namespace}/${absent}=VOLUME`,
       `if its volume is not on EC2, add a PersistentVolume for claim ${absent} to the manifests: --accept-definition --because "…"`,
       ...members.map(

@@ -15,7 +15,7 @@ import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { untriedText } from '../../inventory/operators/index.ts';
+import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
@@ -255,7 +255,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
     blockedByCrossing(given.namespace, all, seen, situation) ??
-    askPrimary(given.namespace, all, adopted, seen.running) ??
+    askPrimary(given.namespace, all, adopted, seen) ??
     ages.blocked ??
     otherPrimary(given.namespace, all, adopted, seen.running);
   return unclear ?? planClaims(given, { ...seen, workloads }, { all, adopted, ages }, situation);
@@ -276,12 +276,13 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   const left = seen.all.flatMap(({ name }) => (without.has(name) ? [] : name));
   const items = itemsOf(matches, { ...seen, order: left }, situation, given.members);
   const unnamed = isWhole(given) ? unnamedText(given.namespace, seen, situation) : undefined;
-  const empty = seen.databases.flatMap((one) => emptyMembersText(one, left, seen.manifests) ?? []);
+  const emptyIn = (one: KubeObject) => emptyMembersText(one, left, seen.manifests) ?? [];
   const lost = [
     givenUpText(all).lost ?? [],
     changedPrimaries(all.filter(isOnOwnVolume), adopted, situation),
     ages.warnings,
-    empty,
+    // kube/apply does not start a PostgreSQL with empty members
+    seen.databases.filter((one) => !operatorOf(one)?.turnOf).flatMap(emptyIn),
   ].flat();
   const gone = lost.length > 0 && { lost: lost.join('. ') };
   if (matches.length === 0)
@@ -304,7 +305,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted),
-    ...empty,
+    ...seen.databases.flatMap(emptyIn),
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),

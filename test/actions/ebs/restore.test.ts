@@ -278,7 +278,7 @@ describe('ebs/restore never takes a stranger for the newest', () => {
     const snapshots = [...(before ? [before] : []), { ...late, tags: { ...late.tags, ...tags } }];
     const planned = await planWith({ snapshots });
     expect(restored(planned)).toEqual(['snap-late']);
-    expect(planned.because).toContain('snap-late was taken after the incident start');
+    expect(planned.mind).toContain('snap-late was taken after the incident start');
   });
 
   it('does not take copies for those of one volume: EC2 gives all of them the same', async () => {

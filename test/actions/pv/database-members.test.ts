@@ -81,7 +81,7 @@ it.each([
 
 it('the plan of ebs/restore warns of the stop that pv/rebind may make', async () => {
   const still = world([resource(ZALANDO, 'db', { numberOfInstances: 2 })], ['pgdata-db-1'], ['pgdata-db-0']);
-  expect((await planIn(ebsRestore, INPUT, still, { impactAt })).mind).toContain('pv/rebind may stop if');
+  expect((await planIn(ebsRestore, INPUT, still, { impactAt })).mind).toContain('A later step may stop if');
 });
 
 it('the plan of ebs/restore warns that a snapshot of Velero can expire', async () => {

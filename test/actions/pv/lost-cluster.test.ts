@@ -85,7 +85,7 @@ it.each([
   const still = { objects, volumes: [ec2VolumeFor('vol-0', 'data')] };
   const said = blockedBecause(await planIn(pvRebind, { namespace: 'shop', claims: ['data'] }, still));
   expect(said).toContain('delete its claim');
-  expect(/patch pv pv-0 .*Retain[^]*delete its claim/.test(said)).toBe(isKeptFirst);
+  expect(/first keep.*patch pv pv-0 .*Retain[^]*delete its claim/.test(said)).toBe(isKeptFirst);
 });
 
 it('advice to delete a claim whose volume is being deleted stops its pod first: else the claim stays', async () => {
