@@ -147,11 +147,12 @@ function notFree(
       : [
           look,
           'if that is data of another application, choose another volume, or one that is made from a snapshot of it',
+          `if the application has moved here for good, run keep-volumes for namespace ${by.namespace}. Then stop the application there, remove its old claim, and resume`,
         ];
   return { code: 'held', text, next };
 }
 
-/** A PersistentVolume that is being deleted goes with its claim (fact 43). The saved one must have policy Retain, or it deletes the disk when it is back. */
+/** A PersistentVolume that is being deleted goes with its claim (fact 43). */
 function keepingObject({ name, terminating }: PvFacts, deletion: string): string[] {
   if (!terminating) return [deletion];
   return [

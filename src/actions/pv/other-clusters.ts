@@ -77,6 +77,7 @@ export function blockedBy(
     effect: 'blocked',
     because: `${found}, and not of ${lost}, which you have named with --lost-cluster`,
     next: [
+      `see all disks; the claim may have had another name: drctl volumes --namespace ${namespace}`,
       snapshotsOf(namespace),
       `if you find the right disk, or a snapshot: --choose ${namespace}/${claim}=ID`,
       `if ${lost} had taken over disks of ${names.join(' or ')}, and that is gone too: ${[...(cluster?.lost ?? []), name].map((one) => `--lost-cluster ${one}`).join(' ')}`,

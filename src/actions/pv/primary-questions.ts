@@ -37,7 +37,7 @@ export function tooLate(
     next: [
       `if it runs with its data: leave it, its operator replaces members itself`,
       `if it is the old one, write down its primary first. drctl asks for it later: ${commandLine(['kubectl', '-n', namespace, 'get', resource, name, '-o', 'yaml'])}`,
-      `if it began empty, or has lost all its claims: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
+      `if it began empty, or needs the data of a claim that it has lost: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
     ],
     lasting: true,
   };

@@ -1,4 +1,5 @@
 import type { Match } from '../../inventory/match.ts';
+import { OPERATORS } from '../../inventory/operators/index.ts';
 import { stopLine } from '../../inventory/workloads.ts';
 import { saveLine } from '../../model/retain-line.ts';
 
@@ -28,7 +29,7 @@ export function terminatingLines(matches: readonly Match[]): string[] {
       : ['their claims', 'the volumes are gone, put these files'];
   return [
     ...volumes.map((name) => `keep its object: ${saveLine(name)}`),
-    ...new Set(matches.filter(({ live }) => live).flatMap(stopLines)),
+    ...new Set(matches.filter(({ live }) => live).flatMap((one) => [...adoptionLines(one), ...stopLines(one)])),
     ...(claims.length > 0 ? [`then delete ${claim}: ${where} delete pvc ${claims.join(' ')}`] : []),
     `once ${isGone} among the manifests, abort this run, and start namespace-deleted again, which makes each volume anew. If no other volume is left, skip its step retain`,
   ];
@@ -41,8 +42,22 @@ export function remakeLines(match: Match, condition: string, wrong: string): str
   return [
     `${condition}, save the volume: ${saveLine(name)}`,
     ...(live && own?.pv.phase === 'Bound' && live.volumeName === name
-      ? [...stopLines(match), `then delete the claim: kubectl -n ${live.namespace} delete pvc ${live.name}`]
+      ? [
+          ...adoptionLines(match),
+          ...stopLines(match),
+          `then delete the claim: kubectl -n ${live.namespace} delete pvc ${live.name}`,
+        ]
       : []),
     `then correct the ${wrong} in that file, and make the volume again: kubectl delete pv ${name} && kubectl create -f ${name}.yaml`,
   ];
+}
+
+/** What it costs to delete a claim of an operator that takes over claims only while its resource is new (fact 79). */
+function adoptionLines({ live }: Match): string[] {
+  return OPERATORS.flatMap(({ kind, adoption }) => {
+    const name = adoption && live?.labels[adoption.database];
+    return name === undefined
+      ? []
+      : `${kind} ${name} takes a deleted claim back only if it is made anew too, which stops the whole database. Write down its primary first`;
+  });
 }

@@ -277,7 +277,7 @@ function goneText(gone: readonly PvFacts[]): string | undefined {
   );
   return gone.length === 0
     ? undefined
-    : `somebody had deleted PersistentVolume ${each.join(', ')}. It had policy Retain, and drctl has saved it. For a week, the next 10 runs with the same --state can use it. For other runs, put it among the manifests`;
+    : `somebody had deleted PersistentVolume ${each.join(', ')}. drctl has saved it, with policy Retain. For a week, the next 10 runs with the same --state can use it. For other runs, put it among the manifests`;
 }
 
 /** Where a manifest has another policy, the next sync or apply sets that again: what drctl writes lasts until then. */

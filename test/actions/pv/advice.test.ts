@@ -86,3 +86,10 @@ it.each([
     /Retain.* && kubectl get pv pv-0 -o yaml[^]*--replicas=0[^]*delete pvc/,
   );
 });
+
+it('says that a Cluster takes no deleted claim back, before it says to delete one', async () => {
+  const claim = claimObject({ volumeName: 'pv-0', uid: 'old-uid' });
+  const member = { ...claim, metadata: { ...claim.metadata, labels: { 'cnpg.io/cluster': 'db' } } };
+  const local = pvObject({ phase: 'Bound', driver: 'local.example.com', handle: 'lv-1', zone: 'rack-1' });
+  expect(await adviceIn({ objects: [nodeObject(), local, member] })).toMatch(/Cluster db takes[^]*delete pvc/);
+});
