@@ -179,7 +179,7 @@ function changesTexts(all: readonly Part[]): string[] {
   // nobody compares uids by eye
   if (alike.length > NAMED || all.every(isOfClaimRef)) {
     const names = [...new Set(all.flatMap(({ fields }) => fields.map((field) => field.split(/[ .]/, 1)[0] ?? '')))];
-    return [`Changes ${objectsText(all, NAMED)}${names.length === 0 ? '' : ` (${listedFields(names)})`}`];
+    return [`Changes ${objectsText(eachOnce(all), NAMED)}${names.length === 0 ? '' : ` (${listedFields(names)})`}`];
   }
   if (all.some(isOfClaimRef)) return [...Map.groupBy(all, isOfClaimRef).values()].flatMap(changesTexts);
   return alike.map((sort) => {

@@ -356,7 +356,7 @@ function runsFor(pod: Pod, one: Resource, ours: readonly Workload[], resources: 
 }
 
 function withoutPods({ kind, name }: Resource, namespace: string): Finding {
-  const text = `No pod runs for ${kind} ${namespace}/${name}. ${kind.startsWith('Replica') ? 'Can it make any?' : 'Does its operator run?'}`;
+  const text = `No pod runs for ${kind} ${namespace}/${name}. ${kind.startsWith('Replica') ? 'Can it make any?' : 'Does its operator run? Has somebody paused it?'}`;
   return { state: 'bad', text, mayCome: true, look: `kubectl describe ${kind.toLowerCase()} -n ${namespace} ${name}` };
 }
 

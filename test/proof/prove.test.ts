@@ -337,7 +337,7 @@ describe('the last look', () => {
     const text = 'apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: orders, namespace: shop}\n';
     const own = claimObject({ name: 'orders-1' });
     const world = { ...WELL, objects: [claim, volume, own], files: [{ path, text }] };
-    const stopped = 'bad: No pod runs for Cluster shop/orders. Does its operator run?';
+    const stopped = 'bad: No pod runs for Cluster shop/orders. Does its operator run? Has somebody paused it?';
     const twice = { ...world, files: [...world.files, { path: '/manifests/dump.yaml', text }] };
     expect(wrongIn(await look(twice, ['/manifests'])).filter((one) => one === stopped)).toHaveLength(1);
     const web = [workload('Deployment', 1), readyPod('db-1')];

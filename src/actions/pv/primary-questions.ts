@@ -200,12 +200,14 @@ export function primaryEvidence(databases: readonly Adopted[]): Evidence[] {
     : [{ title: 'The primary of each database', columns: ['database', 'primary', 'said by'], rows }];
 }
 
-/** For the plan: a dump tells the primary of the day on which it was made. One sentence without a full stop. */
+/** For the plan and the question. A dump tells the primary of the day on which it was made. One sentence without a full stop. */
 export function primaryText(namespace: string, databases: readonly Adopted[]): string | undefined {
   const texts = databases.flatMap(({ name, primary, by }) =>
-    primary === undefined || by !== 'the manifests'
+    primary === undefined
       ? []
-      : `Member ${primary} was the primary of database ${namespace}/${name} when the manifests were exported. If another member was the last one: --choose ${namespace}/${name}=MEMBER`,
+      : by !== 'the manifests'
+        ? `Member ${primary} becomes the primary of database ${namespace}/${name}, as ${saying(by)}`
+        : `Member ${primary} was the primary of database ${namespace}/${name} when the manifests were exported. If another member was the last one: --choose ${namespace}/${name}=MEMBER`,
   );
   return texts.length === 0 ? undefined : texts.join('. ');
 }

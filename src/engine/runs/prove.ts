@@ -39,7 +39,7 @@ export async function prove(context: Parts, prover: Prover, blobs: Blobs): Promi
     await recorder.record({ type: 'run.proved', findings });
     tellEnd(findings, context);
     if (isProven(findings)) return true;
-    const answer = await context.asker.ask(questionAbout(findings));
+    const answer = await context.asker.ask(questionAbout(findings, context.recorder.state));
     if (answer?.value === 'accept') return true;
     if (answer && answer.value !== 'again') drain.start({ is: 'paused', because: UNPROVEN });
   }
@@ -163,16 +163,25 @@ function tellEnd(findings: readonly Finding[], { host }: Pick<Parts, 'host'>): v
   host.tell({ code: 'step.ended', level: wrong.length === 0 ? 'info' : 'warning', step: LOOK, data });
 }
 
-function questionAbout(findings: readonly Finding[]) {
+/** So many findings fit beside the answers. */
+const SHOWN = 3;
+
+/** It says what a person accepts, and what the steps have told of losses. */
+function questionAbout(findings: readonly Finding[], { steps }: Pick<RunState, 'steps'>) {
   const wrong = findings.filter(({ state }) => state !== 'ok').map(({ text }) => text);
   // which pod says why, and in which words, changes from look to look
   const about = wrong.map((text) => text.split('. ')[0] ?? '');
   const more = wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : '';
+  const rest = [
+    ...wrong.slice(1, SHOWN).map((text) => `Also: ${text}`),
+    ...Object.values(steps).flatMap(({ lost }) => (lost === undefined ? [] : `Lost: ${lost}`)),
+    ...(wrong.length > SHOWN ? ['See all of it, in another terminal: drctl status'] : []),
+  ];
   return {
     kind: 'trouble' as const,
     step: LOOK,
     about,
-    text: `${UNPROVEN}. ${wrong[0] ?? ''}${more}`,
+    text: [`${UNPROVEN}. ${wrong[0] ?? ''}${more}`, ...rest].join('\n'),
     choices: [
       { value: 'again', label: 'look again' },
       { value: 'accept', label: 'accept it as it is', reason: true },
