@@ -99,6 +99,7 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
   const expressions = expressionsOf(runbook);
   const env = environmentOf(parameters, { name: 'rbac', class: 'sandbox' }, undefined);
   const baseDir = tools.shipped.has(flags.runbook) ? process.cwd() : loaded.baseDir;
+  const served = await controllerKindsOn(flags.target, tools);
   const scopes: Scope[] = [];
   const objects: Json[] = [];
   for (const step of runbook.phases.flatMap((phase) => [...phase.steps])) {
@@ -111,7 +112,10 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
       if (!('value' in rendered)) continue;
       const manifests = objectsIn((action.manifests?.(rendered.value) ?? []).map((path) => resolve(baseDir, path)));
       objects.push(rendered.value, ...manifests);
-      const touched = action.touches(rendered.value).flatMap((scope) => narrowed(scope, manifests));
+      const touched = action
+        .touches(rendered.value)
+        .filter((scope) => isNeeded(scope, served))
+        .flatMap((scope) => narrowed(scope, manifests));
       if (touched.some(isWide))
         process.stderr.write(
           `warning: step ${instance.id}: its manifests cannot be read here, so its rule is over every kind; narrow it by hand\n`,
@@ -120,8 +124,12 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
     }
   }
   const remade = objects.filter(isNamespace).flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
-  const served = await controllerKindsOn(flags.target, tools);
   return { scopes, served, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
+}
+
+/** Every recovery keeps CSI snapshots, and many clusters have none. Argo CD is another matter: it may run on another cluster. */
+function isNeeded({ kinds }: Scope, served: readonly string[]): boolean {
+  return kinds.length === 0 || kinds.some((kind) => kind !== 'VolumeSnapshotContent' || served.includes(kind));
 }
 
 /** All objects in manifests that can be read here, the members of a list each by itself. */

@@ -376,11 +376,7 @@ test('target rbac asks to read what deployers and snapshots go by, unless the cl
   expect(readsIn(await run(args))).toEqual(['* volumesnapshotcontents', '* volumesnapshots', '* applications']);
   const place = await Place.open();
   try {
-    // a step names the snapshots, so their rights stay
-    expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([
-      '* volumesnapshotcontents',
-      '* volumesnapshots',
-    ]);
+    expect(readsIn(await place.run([...args, '--target', 'sandbox']))).toEqual([]);
   } finally {
     await place.close();
   }
