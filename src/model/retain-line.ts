@@ -19,7 +19,7 @@ export function retainAllLine(namespace: string): string {
 }
 
 /**
- * Saves PersistentVolumes in a file with the name of the first. It keeps them before: a volume that somebody makes again from a file with
+ * Saves PersistentVolumes in a file with the name of the first. It sets policy Retain first. A volume that somebody makes again from a file with
  * policy Delete names a claim that is gone, and Kubernetes deletes its disk at once.
  */
 export function saveLine(...volumes: readonly string[]): string {

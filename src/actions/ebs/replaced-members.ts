@@ -1,11 +1,11 @@
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { missingMembersOf } from '../../inventory/operators/members.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { Holders } from './holders.ts';
 
 /**
  * Of the claims that have snapshots, those that are to come back. `left` are the claims that have a disk. A member that seems replaced
- * stays if its database lacks one, and `follow` leads from its snapshots to a disk: it may have been moved there.
+ * stays if `follow` leads from its snapshots to a disk: it may have been moved there. The number of members proves nothing, because
+ * the disk of an earlier member may fill it.
  */
 export async function withoutReplaced(
   copied: readonly string[],
@@ -13,8 +13,7 @@ export async function withoutReplaced(
   follow: (claims: readonly string[]) => Promise<readonly Holders[]>,
 ): Promise<string[]> {
   const names = [...new Set(copied)];
-  const short = databases.filter((one) => missingMembersOf(one, left) > 0);
-  const found = await follow(names.filter((name) => isReplacedMember(name, short, left)));
+  const found = await follow(names.filter((name) => isReplacedMember(name, databases, left)));
   const moved = found.flatMap(({ claim, all }) =>
     all.some(({ by }) => by === 'copy' || by === 'snapshot') ? claim.name : [],
   );

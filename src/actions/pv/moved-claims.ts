@@ -41,7 +41,7 @@ export async function withEarlierVolumes(
       unclear: {
         effect: 'blocked',
         because,
-        next: ['correct the name in the runbook. The new claim stands left, and its earlier name right'],
+        next: ['correct the name in the runbook. Write from: {NEW-CLAIM: OLD-CLAIM}'],
         lasting: true,
       },
     };

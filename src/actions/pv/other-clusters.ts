@@ -25,7 +25,8 @@ export async function copiedClaims(
 
 /**
  * Names of the claims that disks were made for. A disk keeps its tag when it moves to another cluster, so the disks of other clusters
- * count too. They do not for a database that has all its members without them, or none: pv/rebind asks about that one.
+ * count too. There are two exceptions. If a database has enough members without them, `passedDisksText` warns. If it has
+ * no member, pv/rebind asks.
  */
 export function taggedClaims(
   { cloud, volumes }: Survey,
@@ -39,6 +40,25 @@ export function taggedClaims(
     (one) => missingMembersOf(one, known, objects) === 0 || !known.some((name) => isOfDatabase(name, [one])),
   );
   return [...own, ...namesOf(cloud?.elsewhere).filter((name) => !isOfDatabase(name, settled))];
+}
+
+/** The disk of an earlier member may fill the count of a database, while the last primary has the tag of an earlier cluster. */
+export function passedDisksText(
+  {
+    survey,
+    databases,
+    expected,
+  }: Pick<Seen, 'survey' | 'databases'> & { readonly expected: readonly { readonly name: string }[] },
+  { cluster }: Pick<Situation, 'cluster'>,
+): string | undefined {
+  const known = new Set(expected.map(({ name }) => name));
+  const [first, ...more] = (survey.cloud?.elsewhere ?? []).flatMap((disk) => {
+    const name = claimIn(disk)?.name ?? '';
+    return !known.has(name) && isOfDatabase(name, databases) ? { ...disk, name } : [];
+  });
+  if (!first || cluster?.lost === undefined) return undefined;
+  const flags = [...cluster.lost, ...first.clusters].map((one) => `--lost-cluster ${one}`).join(' ');
+  return `Left out: ${first.id} of member ${first.name}, with the tag of cluster ${first.clusters.join(' and ')}${more.length > 0 ? ` (and ${more.length} more)` : ''}. If your cluster had taken that disk over, it may have the NEWEST data. Only then, and before the database starts: ${flags}`;
 }
 
 interface Seen {

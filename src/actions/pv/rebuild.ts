@@ -47,7 +47,7 @@ import {
   machinesOff,
   usedByLost,
 } from './living-cluster.ts';
-import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp, taggedClaims } from './other-clusters.ts';
+import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp, passedDisksText, taggedClaims } from './other-clusters.ts';
 import { askAboutPassedMember } from './passed-members.ts';
 import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import {
@@ -219,7 +219,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'satisfied',
       because: `no disk of ${given.namespace} waits for a PersistentVolume`,
-      ...mindOf(moved, unclaimed),
+      ...mindOf(passedDisksText(seen, situation), moved, unclaimed),
     };
   // a claim that is Pending takes its volume at once, before pv/rebind has looked
   const stop =
@@ -245,6 +245,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
         found.flatMap(({ bare }) => (bare.dump ? [] : (bare.disk ?? []))),
         situation,
       ),
+      passedDisksText(seen, situation),
       untriedText(seen.databases),
       moved,
       unclaimed,

@@ -32,9 +32,10 @@ it.each([copy, untagged])('the snapshot of a missing member leads to $id, which 
   expect(blockedBecause(await plan(2, [disk]))).toContain(`--choose shop/db-2=${disk.id}`);
 });
 
-it.each([
-  ['no member is missing', 1, [copy]],
-  ['only its snapshot is left', 2, []],
-])('a member counts as replaced where %s', async (_, instances, disks) => {
-  expect(await plan(instances, disks)).toMatchObject({ effect: 'satisfied' });
+it('the disk of an earlier member, which fills the count, does not hide it', async () => {
+  expect(blockedBecause(await plan(1, [copy]))).toContain('--choose shop/db-2=vol-copy');
+});
+
+it('a member counts as replaced where only its snapshot is left', async () => {
+  expect(await plan(2, [])).toMatchObject({ effect: 'satisfied' });
 });

@@ -53,11 +53,13 @@ describe.each([
     expect(await plan(disks, after('prod', 'old'))).toMatchObject({ items: { length: 2 } });
   });
 
-  it('is not looked for in staging where no member is missing', async () => {
+  it('is only warned of where it has the tag of staging, and no member is missing', async () => {
     // nothing tells how many members the StatefulSet had, so staging has the same ones
     const theirs = member.replace(/2|wxyz/, '3333');
     const disks = [ec2VolumeFor('vol-1', member), ec2VolumeFor('vol-2', theirs, {}, { KubernetesCluster: 'staging' })];
-    expect(await plan(disks, after('prod'))).toMatchObject({ items: { length: 2 } });
+    const planned = await plan(disks, after('prod'));
+    expect(planned).toMatchObject({ items: { length: 2 } });
+    expect(JSON.stringify(planned).includes('Left out: vol-2')).toBe(theirs !== member);
   });
 
   it('gets the disk that a person chooses', async () => {
