@@ -45,9 +45,13 @@ test('rules that name each volume are found by name, and the one that none of th
   const runbook = runbookOver('named');
   const plan = planned((await program.run(['plan', runbook, '--target', caller, '--json'])).stdout);
   expect(plan.missing.map((one) => one.permission)).toEqual([`patch PersistentVolume ${id}-named-7`]);
-  const since = Date.now();
-  assertCode(await program.run(['run', runbook, '--target', caller, '--yes', '--json']), 7);
-  expect(patchesIn(requestsOf('named', since))).toEqual([]);
+  const ran = await program.run(['run', runbook, '--target', caller, '--yes', '--json']);
+  assertCode(ran, 7);
+  // one refused volume does not keep the others from being protected
+  expect(await policiesOf('named')).toEqual({ Retain: 19, Delete: 1 });
+  // the paused run would keep the next one off this cluster
+  const { run } = JSON.parse(ran.stdout) as { readonly run: string };
+  await program.run(['abort', run, '--because', 'the test has ended']);
 });
 
 test('under a tight priority level it slows down, loses nothing, does nothing twice, and ends', async () => {
