@@ -9,11 +9,21 @@ import type { Holders } from './holders.ts';
  */
 export async function withoutReplaced(
   copied: readonly string[],
-  { databases, left }: { readonly databases: readonly KubeObject[]; readonly left: readonly string[] },
+  {
+    databases,
+    left,
+    chosen,
+  }: {
+    readonly databases: readonly KubeObject[];
+    readonly left: readonly string[];
+    readonly chosen: Readonly<Record<string, string>>;
+  },
   follow: (claims: readonly string[]) => Promise<readonly Holders[]>,
 ): Promise<string[]> {
   const names = [...new Set(copied)];
-  const found = await follow(names.filter((name) => isReplacedMember(name, databases, left)));
+  // no other member is needed where a person has named a primary that has its disk
+  const open = databases.filter(({ metadata }) => !left.includes(chosen[metadata.name] ?? ''));
+  const found = await follow(names.filter((name) => isReplacedMember(name, open, left)));
   const moved = found.flatMap(({ claim, all }) =>
     all.some(({ by }) => by === 'copy' || by === 'snapshot') ? claim.name : [],
   );

@@ -1,5 +1,6 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
+import { choicesIn } from '../../inventory/choices.ts';
 import { emptyCopies } from '../../inventory/copies.ts';
 import { type OwnedSnapshot, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
@@ -113,7 +114,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     const names = [...copied, ...dumped.map(({ name }) => name)];
     const sources = { survey: seen, pvs, dumped: dumpedClaimsIn(manifests, given.namespace), snapshots };
     const claimOf = (name: string) => ({ namespace: given.namespace, name });
-    return withoutReplaced(names, { databases, left }, (some) =>
+    const chosen = { ...given.choose, ...choicesIn(given.namespace, situation.choices) };
+    return withoutReplaced(names, { databases, left, chosen }, (some) =>
       holdersOf(some.map(claimOf), sources, world.cloud, situation),
     );
   });

@@ -57,8 +57,11 @@ export function passedDisksText(
     return !known.has(name) && isOfDatabase(name, databases) ? { ...disk, name } : [];
   });
   if (!first || cluster?.lost === undefined) return undefined;
-  const flags = [...cluster.lost, ...first.clusters].map((one) => `--lost-cluster ${one}`).join(' ');
-  return `Left out: ${first.id} of member ${first.name}, with the tag of cluster ${first.clusters.join(' and ')}${more.length > 0 ? ` (and ${more.length} more)` : ''}. If your cluster had taken that disk over, it may have the NEWEST data. Only then, and before the database starts: ${flags}`;
+  const names = [...new Set([first, ...more].flatMap(({ clusters }) => clusters))].toSorted();
+  const flags = [...cluster.lost, ...(names.length > 1 ? ['NAME'] : names)]
+    .map((one) => `--lost-cluster ${one}`)
+    .join(' ');
+  return `Left out: ${first.id} of member ${first.name}${more.length > 0 ? ` and ${more.length} more` : ''}, with tags of cluster ${names.join(' or ')}. If your cluster had taken such a disk over, it may have the NEWEST data. Only then, and before the database starts: ${flags}`;
 }
 
 interface Seen {

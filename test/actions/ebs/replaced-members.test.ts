@@ -7,7 +7,7 @@ const copy = ec2VolumeFor('vol-copy', '', { snapshotId: 'snap-2', createTime: '2
 const untagged = ec2VolumeFor('vol-2', '', { tags: {} });
 
 /** Member db-1 has its disk. Only a snapshot has the name of db-2. */
-function plan(instances: number, disks: readonly (typeof copy)[]) {
+function plan(instances: number, disks: readonly (typeof copy)[], choices = {}) {
   const cluster = {
     apiVersion: 'postgresql.cnpg.io/v1',
     kind: 'Cluster',
@@ -24,7 +24,7 @@ function plan(instances: number, disks: readonly (typeof copy)[]) {
       files: [{ path: '/m/db.json', text: JSON.stringify(cluster) }],
       snapshots: [{ id: 'snap-2', volumeId: 'vol-2', state: 'completed', startTime: '2026-11-01T00:00:00Z', tags }],
     },
-    { impactAt: '2026-11-20T10:00:00Z' },
+    { impactAt: '2026-11-20T10:00:00Z', choices },
   );
 }
 
@@ -38,4 +38,11 @@ it('the disk of an earlier member, which fills the count, does not hide it', asy
 
 it('a member counts as replaced where only its snapshot is left', async () => {
   expect(await plan(2, [])).toMatchObject({ effect: 'satisfied' });
+});
+
+it.each([
+  ['db-1', 'satisfied'],
+  ['db-2', 'blocked'],
+])('a person says that %s was the primary: %s', async (member, effect) => {
+  expect(await plan(1, [copy], { 'shop/db': member })).toMatchObject({ effect });
 });
