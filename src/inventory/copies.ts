@@ -36,14 +36,6 @@ export async function emptyCopies(
   return new Set(copies.filter(({ snapshotId }) => empty.has(snapshotId ?? '')).map(({ id }) => id));
 }
 
-/**
- * A disk from before the disaster that nobody uses, and whose tags name no claim. People replace a disk by such a copy to encrypt it, or to move
- * it to another zone. The old disk and its snapshots keep the tags of the claim, and the copy has the newer data.
- */
-export function isLooseCopy({ state, madeFor, createTime }: CloudVolume, impactAt: string | undefined): boolean {
-  return state === 'available' && madeFor.name === undefined && !isMadeAfter(createTime, impactAt);
-}
-
 /** On a snapshot of drctl's: when the volume that it was taken of was made. */
 export const DISK_MADE_TAG = 'drctl/disk-made';
 

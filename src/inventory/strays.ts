@@ -7,6 +7,8 @@ import { disksIn, isTaken, isThere, type Disk, type DiskScope } from './disks.ts
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isRestored } from './new-volumes.ts';
 import type { ClaimRefFacts, PvFacts } from './persistent-volume.ts';
+import { nodeFactsOf } from './survey.ts';
+import { unlessForbidden } from './unless-forbidden.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /** A disk with data that no PersistentVolume ties to its claim any more: only its tags still say whose it is. */
@@ -21,13 +23,13 @@ export interface Stray {
 
 /**
  * Of these namespaces. People take a `claimRef` off, or delete the objects of volumes, and their data is as good as before: what
- * would pass it by has to know. Not what was made since the disaster, what is in use, or another cluster's. A disk that this
+ * would pass it by has to know. Not what was made since the disaster, or is another cluster's. A disk that this
  * target has protected counts even then: the target may name a new cluster by now. Without a cloud: none.
  */
 export async function straysIn(
   namespaces: readonly string[],
   pvs: readonly PvFacts[],
-  world: Pick<ReadWorld, 'cloud'>,
+  world: Pick<ReadWorld, 'cloud' | 'kube'>,
   {
     endpoint,
     cluster,
@@ -38,6 +40,7 @@ export async function straysIn(
   const disks = await taggedDisks(namespaces, pvs, world, { endpoint, cluster });
   const standing = Map.groupBy(pvs, ({ handle }) => ec2VolumeIdOf(handle));
   const when = impactAt === undefined ? {} : { impactAt };
+  const busy = await usedByOthers(disks, world, endpoint);
   return disks.flatMap(({ volume, owner }) => {
     const over = standing.get(volume.id) ?? [];
     const claim = claimIn(volume);
@@ -46,8 +49,30 @@ export async function straysIn(
     if (!claim || isNew || isOther || over.some((pv) => pv.claim)) return [];
     const [pv] = over;
     if (pv) return [{ name: pv.name, claim, disk: volume, pv }];
-    return isThere(volume) && volume.state === 'available' ? [{ name: volume.id, claim, disk: volume }] : [];
+    return isThere(volume) && !busy.has(volume.id) ? [{ name: volume.id, claim, disk: volume }] : [];
   });
+}
+
+/**
+ * Ids of disks that another cluster seems to use: no tag says that they are ours, and they are on a running machine that is not our node.
+ * An attachment alone does not show that. A disk stays on its last node when that stops, or when its PersistentVolume is removed by force.
+ */
+async function usedByOthers(
+  disks: readonly Disk[],
+  world: Pick<ReadWorld, 'cloud' | 'kube'>,
+  endpoint: Situation['endpoint'],
+): Promise<Set<string>> {
+  const held = disks
+    .filter(({ owner, pv }) => !pv && owner.is !== 'target')
+    .flatMap(({ volume: { id, attachments } }) => attachments.map(({ instance }) => ({ id, instance })));
+  if (held.length === 0) return new Set();
+  const [machines, nodes] = await Promise.all([
+    world.cloud.instances([...new Set(held.map(({ instance }) => instance))]),
+    unlessForbidden(world.kube(endpoint).facts('v1', 'Node', {}, nodeFactsOf), []),
+  ]);
+  const running = new Set(machines.flatMap(({ id, state }) => (state === 'running' ? id : [])));
+  const ours = new Set(nodes.map(({ instance }) => instance));
+  return new Set(held.flatMap(({ id, instance }) => (running.has(instance) && !ours.has(instance) ? id : [])));
 }
 
 /** Those that were made for claims of these namespaces, whatever their cluster. Without a cloud: none. */

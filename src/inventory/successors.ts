@@ -1,6 +1,8 @@
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-import { isLooseCopy } from './copies.ts';
+import { isThere } from './disks.ts';
+import { isMadeAfter } from './lately.ts';
 import { ownerOf } from './match.ts';
+import type { PvFacts } from './persistent-volume.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /** To encrypt a disk, people copy its snapshot. Few copy it more often than this. */
@@ -23,13 +25,21 @@ function namedOriginals({ clonedFrom, tags }: CloudVolume): string[] {
   return [clonedFrom, ...tagged].flatMap((one) => ec2VolumeIdOf(one) ?? []);
 }
 
-/** Those among the free disks of the account, the oldest first. */
+/**
+ * A disk from before the disaster whose tags name no claim. People replace a disk by such a copy to encrypt it, or to move it to another zone.
+ * The old disk and its snapshots keep the tags of the claim, and the copy has the newer data. It may still be attached to the last node.
+ */
+function isLooseCopy(disk: CloudVolume, since: string | undefined): boolean {
+  return isThere(disk) && ownerOf(disk) === undefined && !isMadeAfter(disk.createTime, since);
+}
+
+/** Those among the disks of the account, the oldest first. */
 export async function looseCopies(
-  free: readonly CloudVolume[],
+  all: readonly CloudVolume[],
   cloud: CloudReader,
   since: string | undefined,
 ): Promise<LooseCopy[]> {
-  const loose = free.filter((one) => isLooseCopy(one, since));
+  const loose = all.filter((one) => isLooseCopy(one, since));
   const snapshots = await withOriginals(
     loose.flatMap(({ snapshotId }) => snapshotId ?? []),
     cloud,
@@ -40,16 +50,22 @@ export async function looseCopies(
     .map((copy) => traced(copy, snapshots, copies));
 }
 
-/** By the id of a disk: the copies of it that may have taken its place before the disaster, the newest first. */
+/**
+ * By the id of a disk: the copies of it that may have taken its place before the disaster, the newest first. A copy is left out if one of `pvs`
+ * gives it to a claim.
+ */
 export async function successorsOf(
   disks: readonly CloudVolume[],
+  pvs: readonly PvFacts[],
   cloud: CloudReader,
   since: string | undefined,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const [byId, byOwner] = [Map.groupBy(disks, ({ id }) => id), Map.groupBy(disks, ownerOf)];
   const found = new Map<string, string[]>();
-  const free = disks.length === 0 ? [] : await cloud.volumes({ isFree: true });
-  for (const { copy, way, originals } of await looseCopies(free, cloud, since)) {
+  const all = disks.length === 0 ? [] : await cloud.volumes({});
+  const claimed = new Set(pvs.flatMap(({ claim, handle }) => (claim ? ec2VolumeIdOf(handle) : [])));
+  for (const { copy, way, originals } of await looseCopies(all, cloud, since)) {
+    if (claimed.has(copy.id)) continue;
     const direct = originals.flatMap((id) => byId.get(id) ?? []);
     const tagged = way.flatMap((one) =>
       ownerOf(one) === undefined ? [] : (byOwner.get(ownerOf(one)) ?? []).filter((disk) => mayBeOf(one, disk)),

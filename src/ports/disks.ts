@@ -23,8 +23,6 @@ export interface CloudFilter {
   readonly tags?: Readonly<Record<string, readonly string[]>>;
   /** With a tag of this key, whatever it says. */
   readonly tagged?: string;
-  /** Only of disks: those that are attached to no machine. */
-  readonly isFree?: true;
 }
 
 export interface CloudVolume extends Noted {

@@ -213,6 +213,7 @@ async function claimsIn(
     ),
     successors: await successorsOf(
       disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud),
+      volumes.filter(({ phase }) => phase === 'Bound'),
       world.cloud,
       since,
     ),

@@ -107,10 +107,7 @@ function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWo
   const disks = volumes.map((one) => ({ ...one, ...notedIn(one.tags) }));
   const copies = snapshots.map((one) => ({ ...one, ...notedIn(one.tags) }));
   return {
-    volumes: (filter) =>
-      Promise.resolve(
-        asked(disks, (one) => one.snapshotId, filter).filter((one) => !filter.isFree || one.state === 'available'),
-      ),
+    volumes: (filter) => Promise.resolve(asked(disks, (one) => one.snapshotId, filter)),
     snapshots: (filter) => Promise.resolve(asked(copies, (one) => one.volumeId, filter)),
     instances: (ids) =>
       Promise.resolve(

@@ -9,6 +9,7 @@ import { type Ec2Volume, stillWorld } from './still-world.ts';
 const impactAt = '2026-11-20T10:00:00Z';
 const BEFORE = '2026-11-20T09:00:00Z';
 const AFTER = '2026-11-20T10:10:00Z';
+const USED = { state: 'in-use', attachments: [{ instance: 'i-far', state: 'attached' }] };
 const where = { endpoint: 'cluster', impactAt } as const;
 
 describe('a disk that only its tags tie to its claim', () => {
@@ -25,7 +26,7 @@ describe('a disk that only its tags tie to its claim', () => {
     ['is found without any PersistentVolume', [], {}, ['vol-0']],
     ['is none while its volume names the claim', [{}], {}, []],
     ['is none while one of two volumes over it does', [{ claim: undefined }, { name: 'pv-1' }], {}, []],
-    ['is none where it is in use elsewhere', [], { state: 'in-use' }, []],
+    ['is none where it is in use elsewhere', [], USED, []],
     ['is none when it is being deleted', [], { state: 'deleting' }, []],
     ['is none when it was made empty since the disaster', [], { createTime: AFTER }, []],
     ['is none when it was restored since', [], { createTime: AFTER, snapshotId: 'snap-1' }, []],
@@ -33,7 +34,10 @@ describe('a disk that only its tags tie to its claim', () => {
   ];
   it.each(cases)('%s', async (_, volumes, more, found) => {
     const pvs = volumes.map((one) => pvFactsOf(pvObject(one)));
-    const world = stillWorld({ volumes: [ec2Volume('vol-0', more), ec2Volume('vol-9', { ...ours, state: 'in-use' })] });
+    const world = stillWorld({
+      volumes: [ec2Volume('vol-0', more), ec2Volume('vol-9', { ...ours, ...USED })],
+      machines: { 'i-far': 'running' },
+    });
     const strays = await straysIn(['shop'], pvs, world, where);
     expect(strays.map(({ name }) => name)).toEqual(found);
   });

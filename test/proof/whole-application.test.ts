@@ -3,6 +3,7 @@ import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { prove } from '../../src/proof/index.ts';
 import { make } from '../consequences/objects.ts';
+import { pvObject } from '../inventory/objects.ts';
 import { stillWorld } from '../inventory/still-world.ts';
 import { AFTER, BEFORE, claim, disk, look, readyPod, SINCE, volume, WELL, workload, wrongIn } from './shop.ts';
 
@@ -166,16 +167,19 @@ describe('a PersistentVolume that was made after the incident start', () => {
   const snapshot = { id: 'snap-1', volumeId: 'vol-0', state: 'completed', startTime: BEFORE, tags: {} };
 
   it('is in doubt where a copy of its disk may have taken its place', async () => {
-    const found = async (state: string) =>
+    const found = async (state: string, ...more: typeof objects) =>
       wrongIn(
         await look({
-          objects,
+          objects: [...objects, ...more],
           snapshots: [snapshot],
           volumes: [disk('vol-0'), disk('vol-1', { state, snapshotId: 'snap-1' })],
         }),
       );
     expect(await found('available')).toEqual([expect.stringContaining('Somebody copied its data to vol-1')]);
-    expect(await found('in-use')).toEqual([]);
+    expect(await found('in-use')).toEqual(await found('available'));
+    expect(
+      await found('in-use', pvObject({ name: 'copy', handle: 'vol-1', claim: 'reports/a', phase: 'Bound' })),
+    ).toEqual([]);
   });
 
   it('is in doubt where no cloud can be asked, unless the manifests have it', async () => {

@@ -106,5 +106,6 @@ function textOf(one: Holder): string {
   if (!('disk' in one)) return `taken ${time} of ${one.snapshot.volumeId}, which is gone${cluster}`;
   const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
   const user = one.user === undefined ? '' : `, but ${one.user} has used it`;
-  return `made ${time}${from}; ${TIES[one.by]}${user}${cluster}`;
+  const on = one.disk.attachments.map(({ instance }) => `; attached to ${instance}`).join('');
+  return `made ${time}${from}; ${TIES[one.by]}${user}${cluster}${on}`;
 }

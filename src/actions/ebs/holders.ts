@@ -69,11 +69,11 @@ export async function holdersOf(
   if (open.length === 0 || !sources.survey.cloud) return [];
   const named = pairsIn(sources, situation);
   const keys = new Set(open.map(keyOf));
-  const free = await cloud.volumes({ isFree: true });
+  const inAccount = await cloud.volumes({});
   const lost = lostVolumesOf(open, sources);
-  const byName = byVolumeName(lost, [...sources.survey.cloud.volumes, ...free], sources.snapshots);
+  const byName = byVolumeName(lost, inAccount, sources.snapshots);
   const own = [...named.filter(({ of }) => keys.has(of)), ...byName];
-  const pairs = [...own, ...copiesOf(own, sources, await looseCopies(free, cloud, impactAt))];
+  const pairs = [...own, ...copiesOf(own, sources, await looseCopies(inAccount, cloud, impactAt))];
   const disks = await disksAmong(pairs, sources.survey, cloud);
   const left = await snapshotsLeft(pairs.flatMap(({ id }) => (disks.has(id) ? [] : id)), cloud, impactAt); // prettier-ignore
   const known = new Map(sources.snapshots.map(({ snapshot }) => [snapshot.id, ownerOf(snapshot)]));

@@ -9,9 +9,9 @@ import type { CloudReader } from '../../ports/disks.ts';
 
 /**
  * By the id of a disk: the copies that may have replaced it. Not of a disk whose PersistentVolume shows that its claim had it until the disaster.
- * `known` are the PersistentVolumes of the cluster, and `dumped` those of the manifests: a copy that one of them names has its own claim.
+ * `known` are the PersistentVolumes of the cluster, and `dumped` those of the manifests.
  */
-export async function replacementsIn(
+export function replacementsIn(
   { cloud: seen, claims }: Survey,
   { known, dumped }: Readonly<Record<'known' | 'dumped', readonly PvFacts[]>>,
   cloud: CloudReader,
@@ -22,10 +22,8 @@ export async function replacementsIn(
   const rebound = new Set(claims.filter((one) => isMadeAfter(one.createdAt, impactAt)).map((one) => one.volumeName));
   const isLate = ({ name, createdAt }: PvFacts): boolean => isMadeAfter(createdAt, impactAt) || rebound.has(name);
   const inUse = disksOf(known.filter((pv) => !mayBeGivenUp(pv, impactAt) && !isLate(pv)));
-  const named = disksOf([...known, ...dumped]);
   const doubted = (seen?.volumes ?? []).filter(({ id }) => !inUse.has(id));
-  const found = await successorsOf(doubted, cloud, impactAt);
-  return new Map([...found].map(([disk, copies]) => [disk, copies.filter((one) => !named.has(one))]));
+  return successorsOf(doubted, [...known, ...dumped], cloud, impactAt);
 }
 
 /** Once users write to the old disk, the data of the claim is on two. So a person says which is right before. */

@@ -1,7 +1,5 @@
 import { isOfOldVolume } from '../../inventory/copies.ts';
-import { isThere, snapshotsOfAnyCluster } from '../../inventory/disks.ts';
-import { textAt } from '../../inventory/fields.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
+import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
@@ -39,25 +37,16 @@ export async function betterData(
   world: ReadWorld,
   situation: Situation,
 ): Promise<Better> {
-  const { impactAt, endpoint } = situation;
-  const [tagged, owned, machines] = await Promise.all([
+  const { impactAt } = situation;
+  const [tagged, owned] = await Promise.all([
     taggedDisks([namespace], pvs, world, situation),
     snapshotsOfAnyCluster(namespace, pvs, world, situation),
-    world.kube(endpoint).facts('v1', 'Node', {}, ({ spec }) => textAt(spec, 'providerID')?.split('/').at(-1)),
   ]);
-  // a dead node keeps its disks. One on a stranger's machine, and without a cluster tag, is that of another cluster
-  const attached = tagged.flatMap(({ volume: disk, pv, owner }) => {
-    const claim = claimIn(disk);
-    const isHere = disk.attachments.some(({ instance }) => owner.is === 'target' || machines.includes(instance));
-    return claim && !pv && isHere && isThere(disk) && !isMadeAfter(disk.createTime, impactAt)
-      ? [{ name: disk.id, claim, disk }]
-      : [];
-  });
   const all = owned.flatMap(({ snapshot, owner }) => (owner.is === 'other' ? [] : snapshot));
   const ofBackups = new Set(takenBy(backups, all));
   return {
     foreign: foreignAmong(backups, owned),
-    disks: [...strays.filter(({ pv }) => !pv), ...attached, ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
+    disks: [...strays.filter(({ pv }) => !pv), ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
     snapshots: all.filter(
       (one) => one.state === 'completed' && !one.isCopied && !ofBackups.has(one) && isOfOldVolume(one, all, impactAt),
     ),

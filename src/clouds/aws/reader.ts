@@ -93,14 +93,13 @@ async function allPages<T>(
 }
 
 async function inChunks<T extends Noted & { readonly id: string }>(
-  { ids, from, madeFor, tags, tagged, isFree }: CloudFilter,
+  { ids, from, madeFor, tags, tagged }: CloudFilter,
   names: { readonly ids: string; readonly from: string },
   read: (filters: Filter[]) => Promise<T[]>,
 ): Promise<T[]> {
   const named = [
     ...Object.entries(tags ?? {}).map(([key, values]) => [`tag:${key}`, values] as const),
     ...(tagged === undefined ? [] : [['tag-key', [tagged]] as const]),
-    ...(isFree ? [['status', ['available']] as const] : []),
     ...(from ? [[names.from, from] as const] : []),
     ...(ids ? [[names.ids, ids] as const] : []),
   ];

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { ec2Volume, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -8,6 +9,7 @@ import { blockedBecause, planIn } from '../planning.ts';
 
 const given = { namespace: 'shop', claims: ['files'] };
 const old = ec2VolumeFor('vol-0', 'files');
+const ATTACHED = { state: 'in-use', attachments: [{ instance: 'i-old', state: 'attached' }] };
 const ground = [namespaceObject(), nodeObject()];
 
 describe('a disk that was copied before the disaster, without a snapshot', () => {
@@ -20,8 +22,26 @@ describe('a disk that was copied before the disaster, without a snapshot', () =>
     { clonedFrom: 'vol-0' },
     { tags: { 'maid-origin-volume': 'vol-0' } },
     { tags: { MigratedFrom: 'vol-0' } },
+    { clonedFrom: 'vol-0', ...ATTACHED },
+    { clonedFrom: 'vol-0', tags: { 'kubernetes.io/created-for/pvc/name': 'files' } },
   ])('is not taken until a person chooses: %j', async (copy) => {
     expect(blockedBecause(await plan(copy))).toContain('copied its data to vol-1');
+  });
+
+  it('is offered beside its copy, with the machine that has the copy', async () => {
+    const volumes = [old, ec2Volume('vol-1', { tags: {}, clonedFrom: 'vol-0', ...ATTACHED })];
+    const planned = await planIn(ebsRestore, given, { objects: ground, volumes }, { impactAt: SINCE });
+    expect(JSON.stringify(planned)).toContain('attached to i-old): --choose shop/files=vol-1');
+  });
+
+  it.each([
+    [{ claim: undefined }, true],
+    [{ claim: 'reports/files' }, false],
+  ])('is doubted unless the PersistentVolume of the copy has a claim: %j', async (use, isDoubted) => {
+    const objects = [...ground, pvObject({ name: 'copy', handle: 'vol-1', ...use })];
+    const volumes = [old, ec2Volume('vol-1', { tags: {}, clonedFrom: 'vol-0' })];
+    const planned = await planIn(pvRebuild, given, { objects, volumes }, { impactAt: SINCE });
+    expect(JSON.stringify(planned).includes('copied its data')).toBe(isDoubted);
   });
 
   it('is followed over several copies', async () => {

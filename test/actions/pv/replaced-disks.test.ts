@@ -45,7 +45,7 @@ it.each(['vol-a', 'vol-c'])('takes %s once a person has chosen it', async (chose
 
 it.each<[string, Partial<Ec2Volume>, KubeObject[]]>([
   ['was made after the disaster', { createTime: '2026-11-20T11:00:00Z' }, []],
-  ['is in use', { state: 'in-use' }, []],
+  ['is being deleted', { state: 'deleting' }, []],
   ['has a PersistentVolume of another claim', {}, [pvObject({ name: 'pv-c', claim: 'test/a', handle: 'vol-c' })]],
 ])('does not ask about a copy that %s', async (_, copy, objects) => {
   expect((await plan(copy, undefined, objects)).effect).toBe('changes');

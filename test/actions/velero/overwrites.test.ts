@@ -98,7 +98,12 @@ it.each<[string, Still, string | undefined]>([
     'survivor',
   ],
   ['a disk that is still on a node', { objects: [nodeObject()], volumes: [on('i-0a')] }, 'survivor'],
-  ['a disk on the machine of a stranger', { objects: [nodeObject()], volumes: [on('i-other')] }, undefined],
+  [
+    'a disk on the machine of a stranger',
+    { objects: [nodeObject()], volumes: [on('i-other')], machines: { 'i-other': 'running' } },
+    undefined,
+  ],
+  ['a disk on a machine that is off', { volumes: [on('i-other')], machines: { 'i-other': 'stopped' } }, 'survivor'],
   ['a snapshot from after the backup', { snapshots: takenAt('2026-11-20T09:50:00Z') }, 'newer-snapshot'],
   ...['expired', 'nightly'].map((name): [string, Still, string] => [
     `a later snapshot with the tag of backup ${name}, which its disk had from a restore`,
