@@ -1,3 +1,5 @@
+import { isOfOldVolume } from '../../inventory/copies.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -49,6 +51,7 @@ export function askPrimary(
   matches: readonly Match[],
   databases: readonly Adopted[],
   { running, copies }: { readonly running: readonly string[]; readonly copies: readonly CloudSnapshot[] },
+  { impactAt }: Pick<Situation, 'impactAt'>,
 ): Planned | undefined {
   const open = openOf(matches, databases);
   const unclear = databases
@@ -66,11 +69,11 @@ export function askPrimary(
       claim.name,
       own?.cloud?.id ?? own?.pv.handle ?? '?',
       own?.pv.capacity ?? '?',
-      own?.cloud?.createTime ?? own?.pv.createdAt ?? '?',
+      own?.cloud?.createTime ?? (isMadeAfter(own?.pv.createdAt, impactAt) ? undefined : own?.pv.createdAt) ?? '?',
     ]);
   return {
     effect: 'blocked',
-    ...questionOf(namespace, unclear, copies),
+    ...questionOf(namespace, unclear, copies, impactAt),
     lasting: true,
     evidence: [
       {
@@ -124,20 +127,23 @@ export function otherPrimary(
   return undefined;
 }
 
-/** Possible losses, as sentences: somebody has brought a database back by hand, and it runs with another primary than it had. */
+/**
+ * Possible losses, as sentences: a database runs with another primary than it had. Somebody has brought it back by hand, or has named the
+ * primary too late. Its claims look the same after a switchover, which loses nothing.
+ */
 export function changedPrimaries(
   matches: readonly Match[],
   databases: readonly Adopted[],
   when: Pick<Situation, 'impactAt'>,
 ): string[] {
   return databases.flatMap(({ name, claims, adoption, by, absent, primary = absent }) => {
-    const made = matches.flatMap(({ live }) =>
-      live && claims.includes(live.name) && isBoundByHand(live, when) ? live : [],
-    );
-    const [now] = primariesIn(made, adoption);
-    return primary === undefined || now === undefined || now === primary
-      ? []
-      : `Database ${name} runs with ${now} as its primary, and ${saying(by)} that it was ${primary}. What only ${primary} had may be lost`;
+    const made = matches.flatMap(({ live }) => (live && claims.includes(live.name) ? live : []));
+    const byHand = made.filter((one) => isBoundByHand(one, when));
+    const [now] = primariesIn(by === 'a person' ? made : byHand, adoption);
+    if (primary === undefined || now === undefined || now === primary) return [];
+    const what =
+      byHand.length > 0 ? 'What' : 'A choice changes nothing once the database is there. If yours came that late, what';
+    return `Database ${name} runs with ${now} as its primary, and ${saying(by)} that it was ${primary}. ${what} only ${primary} had may be lost`;
   });
 }
 
@@ -150,6 +156,7 @@ function questionOf(
   namespace: string,
   { name, members, missing, copied, absent, by }: Adopted,
   copies: readonly CloudSnapshot[],
+  impactAt: string | undefined,
 ): { because: string; next: string[] } {
   const database = `${namespace}/${name}`;
   if (absent === undefined && missing > 0)
@@ -181,8 +188,10 @@ function questionOf(
         ? snapshotsOf(namespace)
         : `look for it; it may be under another claim: drctl volumes --namespace ${namespace}`,
       ...newestOfEach(copies.filter(({ madeFor, state }) => madeFor.name === absent && state === 'completed')).map(
-        ({ id, startTime }) =>
-          `if ${id} is right (taken ${startTime.slice(0, 16)}Z): --choose ${namespace}/${absent}=${id}`,
+        (one) => {
+          const doubt = isOfOldVolume(one, copies, impactAt) ? '' : ', perhaps of a NEW, empty disk';
+          return `if ${one.id} is right (taken ${one.startTime.slice(0, 16)}Z${doubt}): --choose ${namespace}/${absent}=${one.id}`;
+        },
       ),
       `if you find its volume, or a snapshot: --choose ${namespace}/${absent}=VOLUME`,
       `if its volume is not on EC2, add a PersistentVolume for claim ${absent} to the manifests: --accept-definition --because "…"`,
@@ -201,9 +210,13 @@ export function primaryEvidence(databases: readonly Adopted[]): Evidence[] {
 }
 
 /** For the plan and the question. A dump tells the primary of the day on which it was made. One sentence without a full stop. */
-export function primaryText(namespace: string, databases: readonly Adopted[]): string | undefined {
+export function primaryText(
+  namespace: string,
+  databases: readonly Adopted[],
+  running: readonly string[],
+): string | undefined {
   const texts = databases.flatMap(({ name, primary, by }) =>
-    primary === undefined
+    primary === undefined || running.includes(name)
       ? []
       : by !== 'the manifests'
         ? `Member ${primary} becomes the primary of database ${namespace}/${name}, as ${saying(by)}`

@@ -255,7 +255,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     blockedByGivenUp(all) ??
     (isWhole(given) ? blockedByEmptyDatabase(given.namespace, seen, situation) : undefined) ??
     blockedByCrossing(given.namespace, all, seen, situation) ??
-    askPrimary(given.namespace, all, adopted, seen) ??
+    askPrimary(given.namespace, all, adopted, seen, situation) ??
     ages.blocked ??
     otherPrimary(given.namespace, all, adopted, seen.running);
   return unclear ?? planClaims(given, { ...seen, workloads }, { all, adopted, ages }, situation);
@@ -304,7 +304,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   const minds = [
     ...ages.warnings,
     ...doubtsAbout(matches, seen.copies, situation),
-    primaryText(given.namespace, adopted),
+    primaryText(given.namespace, adopted, seen.running),
     ...seen.databases.flatMap(emptyIn),
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
