@@ -37,6 +37,7 @@ import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { beforeIn, vanishedFindings } from './volumes-before.ts';
+import { withoutPods } from './without-pods.ts';
 import {
   hasClaim,
   isMadeBy,
@@ -334,7 +335,8 @@ async function workloadsIn(
   const others = await Promise.all([releaseFindings(namespace, said.releases, kube), connections]);
   // a dump and the manifests may both have the resource
   const once = new Map(idle.map((one) => [`${one.kind} ${one.name}`, one]));
-  return [...[...once.values()].map((one) => withoutPods(one, namespace)), ...others.flat(), ...found];
+  const stopped = await Promise.all([...once.values()].map((one) => withoutPods(one, namespace, said.operated, kube)));
+  return [...stopped, ...others.flat(), ...found];
 }
 
 /** Claims of no workload that have left a volume, however long ago. An operator that starts later makes them anew, empty. */
@@ -354,11 +356,6 @@ function runsFor(pod: Pod, one: Resource, ours: readonly Workload[], resources: 
   return !resources
     .filter((other) => other.wantsPods || one.wantsPods || other.kind === one.kind)
     .some((other) => other.name !== one.name && isNamedAfter(other.name, one) && isNamedAfter(pod.name, other));
-}
-
-function withoutPods({ kind, name }: Resource, namespace: string): Finding {
-  const text = `No pod runs for ${kind} ${namespace}/${name}. ${kind.startsWith('Replica') ? 'Can it make any?' : 'Does its operator run? Has somebody paused it?'}`;
-  return { state: 'bad', text, mayCome: true, look: `kubectl describe ${kind.toLowerCase()} -n ${namespace} ${name}` };
 }
 
 /** A kind that the cluster does not know has no objects there. */

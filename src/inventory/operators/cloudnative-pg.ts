@@ -14,6 +14,10 @@ export const cloudNativePg: Operator = {
   versions: ['postgresql.cnpg.io/v1'],
   kind: 'Cluster',
   resource: 'clusters',
+  switches: [
+    { field: 'cnpg.io/hibernation', value: 'on' },
+    { field: 'cnpg.io/reconciliationLoop', value: 'disabled' },
+  ],
   triedWith: '1.30.2',
   marksOf,
   storageOf,

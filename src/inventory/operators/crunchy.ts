@@ -16,6 +16,7 @@ export const crunchy: Operator = {
   kind: 'PostgresCluster',
   resource: 'postgresclusters',
   pause: { field: 'paused', value: true },
+  switches: [{ field: 'shutdown', value: true }],
   marksOf,
   // the operator makes such a claim if it is missing, and starts its member first
   allClaimsOf: (cluster) => [...migratedOf(cluster).keys()].filter((claim) => isData(cluster, claim)),

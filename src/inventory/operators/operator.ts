@@ -16,6 +16,8 @@ export interface Operator {
   readonly triedWith?: string;
   /** Absent: it runs its pods without StatefulSets, and nothing that drctl stops can be started by it. */
   readonly pause?: Pause;
+  /** Other settings with which people keep a database from starting. drctl only names them. */
+  readonly switches?: readonly Pause[];
   /** The name of the database, by the labels of its StatefulSet. Absent: the operator gives its sets an ownerReference. */
   readonly databaseOfSet?: (labels: Readonly<Record<string, string>>) => string | undefined;
   /** What the operator looks for on this claim of the database. Undefined: the claim is not of this database. */

@@ -22,7 +22,7 @@ export function pausableIn(object: KubeObject): Pausable | undefined {
   if (!pause) return undefined;
   const { apiVersion, kind, metadata } = object;
   const { name, namespace = '', uid = '', annotations = {} } = metadata;
-  const now = isAnnotation(pause) ? annotations[pause.field] : fieldOf(object, 'spec', pause.field);
+  const now = valueIn(object, pause);
   const note = annotations[HOLD_NOTES.field] ?? null;
   return { apiVersion, kind, name, namespace, uid, pause, now: (now ?? null) as Json, note };
 }
@@ -42,6 +42,19 @@ export function valueBefore({ pause, now, note }: Pausable): Json {
   } catch {
     return null;
   }
+}
+
+/** The settings that keep this database from starting, as a person reads them: `spec.paused: true`. */
+export function switchesOf(object: KubeObject): string[] {
+  const { pause = [], switches = [] } = operatorOf(object) ?? {};
+  return [pause, switches]
+    .flat()
+    .filter((one) => valueIn(object, one) === one.value)
+    .map((one) => `${isAnnotation(one) ? 'the annotation ' : 'spec.'}${one.field}: ${String(one.value)}`);
+}
+
+function valueIn(object: KubeObject, pause: Pause): unknown {
+  return isAnnotation(pause) ? object.metadata.annotations?.[pause.field] : fieldOf(object, 'spec', pause.field);
 }
 
 function isAnnotation({ field }: Pause): boolean {

@@ -5,6 +5,8 @@ import type { MemberGroup, Operator, Storage } from './operator.ts';
 import { storageIn } from './storage.ts';
 import { byName, numbered } from './by-name.ts';
 
+const PAUSE = 'strimzi.io/pause-reconciliation';
+
 /**
  * Finds its claims by name. A new Kafka gets a new cluster id, which the old volumes refuse: create it paused, and write the old id
  * into its status first (github.com/strimzi/strimzi-kafka-operator, documentation: "Recovering a deleted cluster from persistent volumes").
@@ -14,6 +16,7 @@ export const strimzi: Operator = {
   versions: ['kafka.strimzi.io/v1', 'kafka.strimzi.io/v1beta2'],
   kind: 'Kafka',
   resource: 'kafkas',
+  switches: [{ field: PAUSE, value: 'true' }],
   marksOf: byName((name) => String.raw`data-(?:\d+-)?${name}-.+-`),
   siblingsOf: (kafka, claim, beside) => [
     ...volumesBeside(kafka, claim, beside).keys(),
@@ -30,7 +33,6 @@ export const strimzi: Operator = {
     'With KRaft it then has a new status.clusterId, which its old volumes refuse. Before its pods start, write back the id from meta.properties on these volumes. Its pools may also have other node ids now, and leave their old claims unused',
 };
 
-const PAUSE = 'strimzi.io/pause-reconciliation';
 /** Without it new pools are numbered from 0, one pool after the other (strimzi-kafka-operator: `NodeIdAssignor`). */
 const NEXT_IDS = 'strimzi.io/next-node-ids';
 
