@@ -8,7 +8,7 @@ export interface Destination {
 }
 
 /** The `spec.destination` of an Application, without fields that are empty. */
-export function targetOf(object: KubeObject): Destination {
+export function statedDestinationOf(object: KubeObject): Destination {
   const server = textAt(object, 'spec', 'destination', 'server');
   const name = textAt(object, 'spec', 'destination', 'name');
   return { ...(server && { server }), ...(name && { name }) };
@@ -24,7 +24,7 @@ export function isInCluster({ server, name }: Destination): boolean {
 
 /** Whether an Application deploys to another cluster than that of its Argo CD. */
 export function deploysElsewhere(application: KubeObject): boolean {
-  return !isInCluster(targetOf(application));
+  return !isInCluster(statedDestinationOf(application));
 }
 
 /**

@@ -55,6 +55,19 @@ describe('an Argo CD Application that syncs', () => {
     expect(doubts({})).toEqual([]);
   });
 
+  test.each<[JsonObject, JsonObject]>([
+    [{ syncOptions: ['Force=true'] }, {}],
+    [{}, { syncOptions: ['Force=true'] }],
+    [{}, { syncStrategy: { hook: { force: true } } }],
+  ])('makes a kept claim anew where its policy %j or the request %j has Force', (syncPolicy, sync) => {
+    const app = application({ spec: { syncPolicy } });
+    const found = after(
+      [app, ...claimed('uploads', 'Retain')],
+      patching(app, { operation: { sync: { revision: 'HEAD', ...sync } } }),
+    );
+    expect(found).toContain('Application argocd/shop: empties, maybe');
+  });
+
   test('knows what it would prune only by a young comparison, and after a freeze only by one that was asked for', () => {
     const automation = { spec: { syncPolicy: { automated: { prune: true } } } };
     const found = (minutesAgo: number, annotations: Record<string, string>) => {

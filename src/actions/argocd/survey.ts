@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Destination, isInCluster, targetOf } from '../../inventory/argocd-destination.ts';
+import { type Destination, isInCluster, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { Situation } from '../../model/action.ts';
@@ -169,8 +169,8 @@ export async function surveyArgo(
   const named = objects.map((object): Named => ({ object, name: nameOf(object, namespace) }));
   const seenHere = named.filter(({ name }) => marks.includes(`Application ${name}`));
   const whose = judgeOf(
-    objects.map(targetOf),
-    seenHere.map(({ object }) => targetOf(object)),
+    objects.map(statedDestinationOf),
+    seenHere.map(({ object }) => statedDestinationOf(object)),
     situation,
   );
   const all = named.map((one) => factsOf(one, named, whose, situation));
@@ -211,7 +211,7 @@ function deploys(application: KubeObject, name: string, controller: ControllerFa
   if (trackedBy({ metadata: controller })?.replace('_', '/') === name) return true;
   const label = `${controller.kind} ${controller.namespace}/${controller.name}`;
   const isListed = listAt(application, 'status', 'resources').some((one) => resourceLabel(one) === label);
-  return isListed && isInCluster(targetOf(application));
+  return isListed && isInCluster(statedDestinationOf(application));
 }
 
 async function rivalsOf(
@@ -279,7 +279,7 @@ function factsOf(
   situation: Situation,
 ): ApplicationFacts {
   const { metadata } = object;
-  const to = targetOf(object);
+  const to = statedDestinationOf(object);
   const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
   const operation = fieldOf(object, 'operation');
   const finalizers = metadata.finalizers ?? [];

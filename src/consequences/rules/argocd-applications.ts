@@ -21,6 +21,7 @@ import { keptByPods } from './kept-by-pods.ts';
 import { doubtsAbout } from './reach.ts';
 import { mayStart, startsArgocd } from './started.ts';
 import {
+  forces,
   goesByLabel,
   hooksRunningFor,
   isKept,
@@ -261,9 +262,6 @@ function replacedByForce(was: Thing | undefined, is: Thing, view: ClusterView): 
     asked !== undefined && !(was && same(fieldOf(was.object, 'operation'), fieldOf(is.object, 'operation')));
   const goesOn = syncs(is) && was !== undefined && !syncs(was);
   if (!isAsked && !goesOn) return [];
-  const isForced =
-    ['apply', 'hook'].some((way) => fieldOf(asked, 'syncStrategy', way, 'force') === true) ||
-    textsAt(is.object, 'spec', 'syncPolicy', 'syncOptions').includes('Force=true');
   const through = `a sync of ${nameOf(is)} with Force deletes it and makes it anew`;
   const hooks = managedBy(is, view)
     .filter(({ thing }) => isHook(thing))
@@ -275,7 +273,7 @@ function replacedByForce(was: Thing | undefined, is: Thing, view: ClusterView): 
     [...optionsOf(thing), ...textsAt(is.object, 'spec', 'syncPolicy', 'syncOptions')].includes('Replace=true');
   const replaced = managedBy(is, view)
     .filter(({ thing }) => !isHook(thing))
-    .filter(({ thing }) => isForced || optionsOf(thing).includes('Force=true'))
+    .filter(({ thing }) => forces(is, thing))
     .filter(({ thing, isSynced }) => isAsked || !isSynced || (appliesAll(is) && isReplaced(thing)))
     .map((one) => ({ ...reactionOf(one, through), may: true as const }));
   return [...hooks, ...replaced];

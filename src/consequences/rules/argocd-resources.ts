@@ -1,6 +1,6 @@
 import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { applicationOf } from '../../inventory/deployed.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -222,6 +222,20 @@ export function trackedBy({ object }: Thing): string | undefined {
 export function isKept(thing: Thing, from: 'Prune' | 'Delete'): boolean {
   const helm = thing.object.metadata.annotations?.['helm.sh/resource-policy'];
   return optionsOf(thing).includes(`${from}=false`) || (from === 'Delete' && helm === 'keep');
+}
+
+/** Whether a sync of the Application uses Force on this object. The object, the Application or the request may say so. */
+export function forces({ object }: Thing, thing: Thing): boolean {
+  const asked = fieldOf(object, 'operation', 'sync');
+  const options = [
+    optionsOf(thing),
+    textsAt(object, 'spec', 'syncPolicy', 'syncOptions'),
+    textsAt(asked, 'syncOptions'),
+  ];
+  return (
+    options.flat().includes('Force=true') ||
+    ['apply', 'hook'].some((way) => fieldOf(asked, 'syncStrategy', way, 'force') === true)
+  );
 }
 
 /** The words by which an object says how Argo CD is to sync it. */

@@ -8,7 +8,7 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent } from '../rule.ts';
 import { isHook, isKind, isSuspended, keyOf, type Thing } from '../thing.ts';
-import { optionsOf, isInSource, namedIn } from './argocd-resources.ts';
+import { forces, isInSource, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
@@ -157,7 +157,7 @@ export function remakersOf(claim: Thing, { was, is }: ObjectEvent, view: Cluster
   const deployed = sets.length > 0 ? [claim] : [claim, ...setsWithMember(was)];
   const applications = view.ofKind('argoproj.io', 'Application').filter(goesOn);
   // the view still has the Application as it was before its sync is switched on, or asked for
-  const isReplaced = isHook(claim) || optionsOf(claim).includes('Force=true');
+  const isReplaced = isHook(claim) || (is !== undefined && forces(is, claim));
   const started = is && isReplaced && isKind(is, 'argoproj.io', 'Application') && goesOn(is) ? [is] : [];
   return [
     ...sets,
