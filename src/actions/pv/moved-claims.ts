@@ -55,10 +55,10 @@ export async function withEarlierVolumes(
   const resolved = claims.map((claim) => {
     const from = earlier.get(claim.name);
     if (from === undefined) return claim;
-    const tagged = (traces.get(from) ?? []).flatMap(({ id, disk }) => (id === disk ? id : []));
+    const tagged = (traces.get(from) ?? []).filter(({ id, disk }) => id === disk);
     // a person may choose among the disks of the earlier name
     if (claim.chosen !== undefined)
-      return tagged.includes(disks.get(claim.chosen) ?? claim.chosen) ? { ...claim, from } : claim;
+      return tagged.map(({ id }) => id).includes(disks.get(claim.chosen) ?? claim.chosen) ? { ...claim, from } : claim;
     const own = byClaim.get(labelOf(claim)) ?? [];
     const moved = own.find(({ movedFrom }) => movedFrom === from);
     if (moved && moved.phase !== 'Released') return { ...claim, from, chosen: moved.name };
@@ -77,7 +77,7 @@ export async function withEarlierVolumes(
           );
     if (only && doubt === undefined) return { ...claim, from, chosen: only.name };
     const because = `${labelOf(claim)} is to get the volume of ${from}, but ${doubt ?? ''}`;
-    const bare = tagged.filter((id) => !used.has(id));
+    const bare = tagged.filter(({ id }) => !used.has(id));
     doubts.push(askWhich(claim, because, { earlier: all, own: rest, bare }, impactAt));
     return claim;
   });
@@ -99,6 +99,8 @@ interface Trace {
   /** The disk itself, or that of the snapshot. */
   readonly disk: string;
   readonly time: string;
+  /** Those that its tags name. */
+  readonly clusters: readonly string[];
 }
 
 /** By `namespace/name` of the claim. None without a cloud account. */
@@ -108,10 +110,8 @@ async function tracesOf(claims: readonly string[], { cloud }: ReadWorld): Promis
     const filter = { madeFor: { namespace } };
     const [disks, snapshots] = await Promise.all([cloud.volumes(filter), cloud.snapshots(filter)]);
     return [
-      ...disks
-        .filter(isThere)
-        .map((one) => ({ of: ownerOf(one) ?? '', id: one.id, disk: one.id, time: one.createTime })),
-      ...snapshots.map((one) => ({ of: ownerOf(one) ?? '', id: one.id, disk: one.volumeId, time: one.startTime })),
+      ...disks.filter(isThere).map((one) => ({ of: ownerOf(one) ?? '', ...one, disk: one.id, time: one.createTime })),
+      ...snapshots.map((one) => ({ of: ownerOf(one) ?? '', ...one, disk: one.volumeId, time: one.startTime })),
     ];
   });
   try {
@@ -149,8 +149,8 @@ interface Offers {
   readonly earlier: readonly PvFacts[];
   /** Of the new name. */
   readonly own: readonly PvFacts[];
-  /** Ids of disks with the tags of the earlier name, and without a PersistentVolume. */
-  readonly bare: readonly string[];
+  /** Disks with the tags of the earlier name, and without a PersistentVolume. */
+  readonly bare: readonly Trace[];
 }
 
 function askWhich(
@@ -170,8 +170,8 @@ function askWhich(
       'see all that survived: drctl volumes',
       ...earlier.map((pv) => offer(pv, 'of the earlier name')),
       ...bare.map(
-        (id) =>
-          `${id} has the tags of the earlier name, perhaps for another cluster. If it is right, ${rebuild}: ${choose}${id}`,
+        ({ id, time, clusters }) =>
+          `${id} has the tags of the earlier name (made ${time.slice(0, 16)}Z${isOld(time, impactAt) ? '' : ', NEW, and perhaps empty'}; cluster ${clusters.join(' and ') || 'not known'}). If it is right, ${rebuild}: ${choose}${id}`,
       ),
       ...(earlier.length + bare.length === 0 ? [`if you find its disk, ${rebuild}: ${choose}VOLUME`] : []),
       ...own.map((pv) => offer(pv, isOld(pv.createdAt, impactAt) ? 'of the new name' : 'NEW, and perhaps empty')),

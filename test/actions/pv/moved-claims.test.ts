@@ -95,3 +95,17 @@ it.each(['pv-0', 'vol-0'])('needs no override where a person chooses %s of the e
     spec: { volumeName: 'pv-0' },
   });
 });
+
+it('offers each disk of the earlier name with its age and its cluster', async () => {
+  const own = ec2VolumeFor('vol-0', 'uploads');
+  const other = {
+    ...own,
+    id: 'vol-1',
+    createTime: '2026-11-21T00:00:00Z',
+    tags: { ...own.tags, KubernetesCluster: 'staging' },
+  };
+  const input = { namespace: 'store', claims: ['files'], from: { files: 'shop/uploads' } };
+  const said = blockedBecause(await planIn(pvRebind, input, { volumes: [own, other] }, IMPACT));
+  expect(said).toContain('Z; cluster not known)');
+  expect(said).toContain('(made 2026-11-21T00:00Z, NEW, and perhaps empty; cluster staging)');
+});
