@@ -1,4 +1,10 @@
-import { actsByItself, writtenBackOf, writtenBackWarning } from '../inventory/deployed.ts';
+import {
+  actsByItself,
+  operatorOfVolume,
+  operatorWarning,
+  writtenBackOf,
+  writtenBackWarning,
+} from '../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import type { Consequence } from '../model/change.ts';
 import { groupOf } from '../model/object-ref.ts';
@@ -78,9 +84,12 @@ function volumeOf(claim: Thing, view: ClusterView): Thing | undefined {
  */
 export function whyRetainMayEnd(claim: Thing, view: ClusterView): string | undefined {
   const volume = volumeOf(claim, view);
-  const { by } = (volume && writtenBackOf(volume.object, applicationListing(volume, view))) ?? {};
-  if (!volume || by === undefined || !actsByItself(by) || dataOf(claim, view) !== 'kept') return undefined;
-  return writtenBackWarning(by, volume.object.metadata.name);
+  if (!volume || dataOf(claim, view) !== 'kept') return undefined;
+  const { name } = volume.object.metadata;
+  const { by } = writtenBackOf(volume.object, applicationListing(volume, view)) ?? {};
+  if (by !== undefined && actsByItself(by)) return writtenBackWarning(by, name);
+  const operator = operatorOfVolume(volume.object);
+  return operator === undefined ? undefined : operatorWarning(operator, name);
 }
 
 /** By view: asked for each of ten thousand claims. */

@@ -39,6 +39,20 @@ export function writtenBackWarning(by: string, volume: string): string {
   return `"${by}" has deployed PersistentVolume ${volume}, and can set its policy back to Delete or Recycle. Then its data goes. First write persistentVolumeReclaimPolicy: Retain into its manifest, and apply that`;
 }
 
+/**
+ * An operator that has put its label on a PersistentVolume writes to it, and may also set its policy. That of TiDB does so at each reconcile
+ * (pingcap/tidb-operator: reclaim_policy_manager.go, pv_control.go).
+ */
+export function operatorOfVolume({ metadata }: KubeObject): string | undefined {
+  const manager = metadata.labels?.['app.kubernetes.io/managed-by'];
+  return manager?.includes('operator') ? manager : undefined;
+}
+
+/** Sentences without a last full stop. */
+export function operatorWarning(operator: string, volumes: string): string {
+  return `${operator} manages ${volumes}, and may set the policy back to Delete at any time. Check that its resource says Retain (TiDB: spec.pvReclaimPolicy), or stop the operator`;
+}
+
 /** Argo CD and Flux write back by themselves. Helm and kubectl wait for a person. */
 export function actsByItself(deployer: string): boolean {
   return /^(?:Application|Kustomization|HelmRelease) /.test(deployer);

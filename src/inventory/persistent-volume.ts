@@ -1,6 +1,6 @@
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import type { KubeObject } from '../ports/read-world.ts';
-import { writtenBackOf, type WrittenBack } from './deployed.ts';
+import { operatorOfVolume, writtenBackOf, type WrittenBack } from './deployed.ts';
 import { fieldOf, listAt, textAt, textsAt } from './fields.ts';
 import { bytesOf } from './quantity.ts';
 import { IN_TREE_EBS, inTreeSourceOf, isEbs, normaliseHandle } from './volume-handle.ts';
@@ -52,6 +52,8 @@ export interface PvFacts {
   readonly boundByController?: string;
   /** Its manifest does not say Retain, or nobody can tell, and somebody applies it again. */
   readonly writtenBack?: WrittenBack;
+  /** An operator that writes to it, and may set its policy. */
+  readonly operator?: string;
 }
 
 export interface ClaimMarks {
@@ -106,6 +108,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
     claimMarks: claimMarksOf(pv.metadata.annotations?.[CLAIM_MARKS]),
     boundByController: pv.metadata.annotations?.[BOUND_BY_CONTROLLER],
     writtenBack: writtenBackOf(pv),
+    operator: operatorOfVolume(pv),
   };
   return {
     name: pv.metadata.name,

@@ -8,6 +8,7 @@ import {
   snapshotsOfNamespace,
 } from '../../inventory/disks.ts';
 import { isChosenFor } from '../../inventory/choices.ts';
+import { operatorWarning } from '../../inventory/deployed.ts';
 import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
 import { evidenceOf, inventoryOf } from '../../inventory/inventory.ts';
@@ -246,7 +247,7 @@ function plan(
   const items = volumes
     .filter((pv) => pv.policy !== 'Retain' || leaving.has(pv.name))
     .map((pv) => itemOf(pv, endpoint, leaving.get(pv.name)));
-  const { mind } = mindOf(goneText(gone), writtenBackText(volumes));
+  const { mind } = mindOf(operatedText(volumes), goneText(gone), writtenBackText(volumes));
   if (items.length === 0)
     return {
       effect: 'satisfied',
@@ -291,6 +292,12 @@ function writtenBackText(volumes: readonly PvFacts[]): string | undefined {
   const more = found.length === 1 ? '' : ` and ${counted(found.length - 1, 'more volume')}`;
   const may = first.policy === undefined ? 'may set' : 'sets';
   return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again: write persistentVolumeReclaimPolicy: Retain into its manifest`;
+}
+
+function operatedText(volumes: readonly PvFacts[]): string | undefined {
+  const [first, ...more] = volumes.filter(({ operator }) => operator !== undefined);
+  const others = more.length === 0 ? '' : ` and ${counted(more.length, 'more volume')}`;
+  return first?.operator && operatorWarning(first.operator, `${first.name}${others}`);
 }
 
 function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: string | undefined): Planned {

@@ -21,11 +21,15 @@ export const operators: ConsequenceRule = {
   name: 'operators',
   controller: 'the operator of the custom resource',
   foresees: 'nobody can tell what an operator does to its volumes and backups when its resource is written or deleted',
-  concerns: ({ object, after }) => isCustom(object.apiVersion ?? '', object.kind) || wordsIn(after).length > 0,
+  concerns: ({ object, before, after }) =>
+    isCustom(object.apiVersion ?? '', object.kind) ||
+    wordsIn(after).length > 0 ||
+    (before !== null && labelsIn(after).length > 0),
   react({ was, is }, view) {
     const thing = is ?? was;
     if (!thing) return [];
-    if (!isCustom(thing.object.apiVersion, thing.object.kind)) return was && is ? toldByWord(was, is, view) : [];
+    if (!isCustom(thing.object.apiVersion, thing.object.kind))
+      return was && is ? [...toldByWord(was, is, view), ...toldByLabel(was, is, view)] : [];
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
     if (textAt(thing.object, 'spec', 'deletionPolicy') === 'Delete' && !is)
@@ -97,7 +101,7 @@ function toldByWord(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   const { annotations = {} } = was.object.metadata;
   const words = wordsIn(is.object as unknown as Json).filter(([key, value]) => annotations[key] !== value);
   if (words.length === 0) return [];
-  const domains = words.map(([key]) => key.slice(0, key.indexOf('/')));
+  const domains = words.map(([key]) => domainOf(key));
   const near = view
     .ofKind('', 'PersistentVolumeClaim')
     .filter(({ object }) => object.metadata.namespace === is.object.metadata.namespace)
@@ -108,12 +112,39 @@ function toldByWord(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   );
 }
 
+/** So may a label on an object that it owns: that of ScyllaDB deletes the claim of a member whose Service has `scylla/replace`. */
+function toldByLabel(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  const { labels = {}, ownerReferences = [], namespace } = was.object.metadata;
+  const domains = labelsIn(is.object).flatMap(([key, value]) => (labels[key] === value ? [] : domainOf(key)));
+  if (domains.length === 0 || !ownerReferences.some(({ apiVersion, kind }) => isCustom(apiVersion, kind))) return [];
+  const near = view
+    .ofKind('', 'PersistentVolumeClaim')
+    .filter((one) => one.object.metadata.namespace === namespace && dataOf(one, view) === 'lost')
+    .filter(({ object }) => labelsIn(object).some(([key]) => domains.includes(domainOf(key))));
+  return asked(
+    near,
+    (names) => `a label of ${nameOf(is)} is for the operator of ${names}: what it orders is not known here`,
+  );
+}
+
 /** Annotations for a program that is not known here. */
 function wordsIn(object: Json): [string, unknown][] {
-  return Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {}).filter(([key]) => {
-    const domain = key.slice(0, Math.max(0, key.indexOf('/')));
-    return domain.includes('.') && !/(?:^|\.)(?:kubernetes\.io|argoproj\.io)$/.test(domain) && !KNOWN.test(domain) && !HARMLESS.test(domain); // prettier-ignore
-  });
+  const all = Object.entries(fieldOf(object, 'metadata', 'annotations') ?? {});
+  return all.filter(([key]) => domainOf(key).includes('.') && isOfUnknown(key));
+}
+
+function labelsIn(object: unknown): [string, unknown][] {
+  return Object.entries(fieldOf(object, 'metadata', 'labels') ?? {}).filter(([key]) => isOfUnknown(key));
+}
+
+function isOfUnknown(key: string): boolean {
+  return ![/^$|^drctl$|(?:^|\.)(?:kubernetes\.io|argoproj\.io)$/, KNOWN, HARMLESS].some((one) =>
+    one.test(domainOf(key)),
+  );
+}
+
+function domainOf(key: string): string {
+  return key.slice(0, Math.max(0, key.indexOf('/')));
 }
 
 function isWrittenIn({ object }: Thing, claim: Thing): boolean {
