@@ -1,3 +1,4 @@
+import { isInCluster } from '../../inventory/argocd-destination.ts';
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import { holdMarksIn } from '../../model/hold-mark.ts';
@@ -8,6 +9,7 @@ import { type FreezeNote, FROZEN, noteOf } from './note.ts';
 import { type ApplicationFacts, REFRESH } from './survey.ts';
 import { showLine } from '../next.ts';
 import { tooEarlyFor, type Unfinished } from '../unfinished.ts';
+import { clusterLabelOf } from './clusters.ts';
 
 /** Kinds whose pruning is the loss of data, or of what holds it together. */
 export const STATEFUL: ReadonlySet<string> = new Set([
@@ -110,6 +112,25 @@ export function reasonsAgainst(
     );
   }
   return reasons;
+}
+
+/**
+ * In a failover somebody may point a frozen Application at another cluster. That cluster has not marked it, and may have stopped all others
+ * that deploy to the same namespace. Parents of both clusters deploy to the hub, so that place says nothing.
+ */
+export function intoProtected(one: ApplicationFacts, all: readonly ApplicationFacts[]): Reason[] {
+  if (!isOursAlone(one) || one.cluster === 'own' || isInCluster(one.to)) return [];
+  const cluster = clusterLabelOf(one.to);
+  const [holder] = all
+    .filter(
+      ({ to, namespaces }) =>
+        clusterLabelOf(to) === cluster && namespaces.some((name) => one.namespaces.includes(name)),
+    )
+    .flatMap(({ holders }) => (holders?.ours ? [] : (holders?.others ?? [])));
+  if (holder === undefined) return [];
+  const because = `Application ${one.name} deploys to ${cluster}, where ${holder} has stopped Argo CD. It would sync there`;
+  const next = ['run protect-data for that cluster once more, so that it holds this Application too. Then resume'];
+  return [reasonOf(one, { name: 'protected', overridable: true, found: cluster, because, next })];
 }
 
 /** Whether its sync gives other Applications what Git says of them now: perhaps another source or destination. */

@@ -24,6 +24,7 @@ import {
 } from './survey.ts';
 import { itemsOf } from './unfreeze-items.ts';
 import {
+  intoProtected,
   isOursAlone,
   noteLine,
   noteOfWords,
@@ -176,6 +177,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     : undefined;
   const reasons = [
     ...applications.flatMap((one) => reasonsAgainst(one, applications, unfinished, anywhere)),
+    ...applications.flatMap((one) => intoProtected(one, survey.all)),
     ...(ofSets ? [ofSets] : []),
   ].filter(({ guard }) => !isOverridden(guard, situation));
   const isHeld = applications.some(({ holders }) => holders?.ours) || sets?.holders?.ours === true;

@@ -34,6 +34,19 @@ describe('what two clusters have stopped', () => {
     expect(left).toEqual([]);
   });
 
+  it('stays off if it was pointed at the other cluster since, until that one lets go', async () => {
+    const hub = new Hub(app('east-shop', { server: EAST }), app('west-shop', { server: WEST }));
+    await freezeFor(hub, 'east');
+    await freezeFor(hub, 'west');
+    Object.assign(hub.find('east-shop')['spec'] ?? {}, { destination: { server: WEST, namespace: 'shop' } });
+    expect(await hub.carryOut('unfreeze', ALL, of('east'))).toMatchObject({ guards: [{ name: 'protected' }] });
+    await freezeFor(hub, 'west');
+    expect(await hub.carryOut('unfreeze', ALL, of('east'))).toMatchObject({ effect: 'satisfied' });
+    expect(hub.acting).toEqual([]);
+    await hub.carryOut('unfreeze', ALL, of('west'));
+    expect(hub.acting).toEqual(['east-shop', 'west-shop']);
+  });
+
   it('objects to an undo of the freeze, which would not have Argo CD compare first', async () => {
     const hub = layOut();
     await freezeFor(hub, 'west');
