@@ -105,7 +105,7 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
   for (const step of runbook.phases.flatMap((phase) => [...phase.steps])) {
     const action = tools.actions.get(step.uses);
     const instances = instancesOf(step, env, expressions);
-    if (!action || 'waitsFor' in instances) continue;
+    if (!action || 'waitsFor' in instances || isSwitchedOff(step.when, parameters)) continue;
     for (const instance of instances) {
       scopes.push(...checkedThrough(instance, env, { expressions }));
       const rendered = expressions.render(step.with, instance.each ? { ...env, each: instance.each } : env);
@@ -125,6 +125,11 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
   }
   const remade = objects.filter(isNamespace).flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
   return { scopes, served, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
+}
+
+/** Only where the condition is one parameter, and that is false. Any other condition may hold on the day of the run. */
+function isSwitchedOff(when: string | undefined, parameters: JsonObject): boolean {
+  return parameters[/^params\.(\w+)$/.exec(when ?? '')?.[1] ?? ''] === false;
 }
 
 /** Every recovery keeps CSI snapshots, and many clusters have none. Argo CD is another matter: it may run on another cluster. */

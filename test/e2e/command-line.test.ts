@@ -238,6 +238,13 @@ test('target rbac says why the right to stop deployers does not end at the names
   expect(found.stdout).toMatch(/^# The right to patch applications.* holds in every namespace/);
 });
 
+test('target rbac gives no rights for steps that a parameter switches off', async () => {
+  const words = ['target', 'rbac', '--runbook', 'protect-data', '--param', 'namespace=shop'];
+  const found = await run([...words, '--param', 'argocd=false', '--param', 'velero=false']);
+  expect(found.stdout).toContain('persistentvolumes');
+  expect(found.stdout).not.toMatch(/namespace: (?:argocd|velero)|patch applications/);
+});
+
 test('target rbac asks for the kinds of the manifests, and for no Secrets and no wildcard', async () => {
   const found = await run([...RBAC, `manifests=${MANIFESTS}`]);
   assertCode(found, 0);
