@@ -4,6 +4,7 @@ import { groupOf } from '../model/object-ref.ts';
 import type { Target } from '../model/target.ts';
 import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
 import { textAt } from '../inventory/fields.ts';
+import { FILE_BACKUP_KINDS } from '../inventory/file-backups.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
 
 interface Found {
@@ -46,7 +47,9 @@ export async function controllerKindsOn(
   target: string | undefined,
   tools: Pick<Toolbox, 'targets' | 'openWorld'>,
 ): Promise<string[]> {
-  const asked = CONTROLLER_KINDS.flatMap(({ versions, kind }) => versions.map((apiVersion) => ({ apiVersion, kind })));
+  const asked = [...CONTROLLER_KINDS, ...FILE_BACKUP_KINDS].flatMap(({ versions, kind }) =>
+    versions.map((apiVersion) => ({ apiVersion, kind })),
+  );
   const served = await servedKinds(asked, target, tools);
   return asked.flatMap(({ kind }, index) => (served === undefined || served[index] ? kind : []));
 }

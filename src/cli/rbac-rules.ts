@@ -4,6 +4,7 @@ import { knownKind, resourceOf, type KubeKind } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { LEASE } from '../engine/cluster/lease.ts';
 import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
+import { FILE_BACKUP_KINDS } from '../inventory/file-backups.ts';
 
 /** Reads that every plan needs, whatever it writes: identity, and what the actions look at. */
 const READS = ['get', 'list'];
@@ -32,7 +33,9 @@ function lookedAt(scopes: readonly Scope[], kinds: Kinds, served: readonly strin
   const looked = CONTROLLER_KINDS.filter(
     ({ versions, kind }) => groups.has(groupOf(versions[0] ?? '')) || (writes && served.includes(kind)),
   );
-  return { ...ALWAYS, kinds: looked.map(({ kind }) => kind) };
+  // the last look reads these
+  const copies = FILE_BACKUP_KINDS.filter(({ kind }) => writes && served.includes(kind));
+  return { ...ALWAYS, kinds: [...looked, ...copies].map(({ kind }) => kind) };
 }
 
 /** By kind, from manifests, definitions and a cluster; a name may be one of several groups. It goes before what drctl knows itself. */
@@ -83,7 +86,7 @@ export interface Needs {
   readonly kinds: Kinds;
   /** Namespaces that the runbook itself makes again. */
   readonly remade: ReadonlySet<string>;
-  /** Those of `CONTROLLER_KINDS` that the cluster has; all where no cluster was asked. */
+  /** Those of `CONTROLLER_KINDS` and `FILE_BACKUP_KINDS` that the cluster has; all where no cluster was asked. */
   readonly served: readonly string[];
   readonly unknown: readonly string[];
 }

@@ -3,6 +3,8 @@ import type { Candidate, ExpectedClaim, NewClaims, OwnVolume, Problem } from './
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ClaimFacts } from './claim.ts';
 import { BOUND_BY_CONTROLLER, type PvFacts } from './persistent-volume.ts';
+import { csiDriverOf } from './volume-handle.ts';
+import { isMadeForWorkClaim } from './work-disks.ts';
 
 interface When {
   readonly impactAt?: string;
@@ -53,7 +55,8 @@ export function pickerOf(
   { pv, cloud }: Pick<OwnVolume, 'pv'> & { readonly cloud: CloudVolume | undefined },
   impactAt: string | undefined,
 ): 'Kubernetes' | 'somebody' | undefined {
-  if (pv.boundByController === undefined || cloud?.madeFor.name !== undefined) return undefined;
+  if (pv.boundByController === undefined || (cloud?.madeFor.name !== undefined && !isMadeForWorkClaim(cloud)))
+    return undefined;
   if (annotations[BOUND_BY_CONTROLLER] !== undefined) return 'Kubernetes';
   return restoredBy !== undefined || impactAt === undefined || isMadeAfter(pv.createdAt, impactAt)
     ? undefined
@@ -198,4 +201,12 @@ function whyNotSwapped(live: ClaimFacts, question: Question): string {
   return isNewer(on, question)
     ? `${made}, but its PersistentVolume is bound to another claim than this one`
     : `${made}, before the incident start at ${impactAt}: it may hold the old data`;
+}
+
+/** Only a CSI driver reads the `dataSource` of a claim. Any other provisioner makes an empty volume (kubernetes#96225). */
+export function isFromSource(
+  { dataSource }: Pick<ClaimFacts, 'dataSource'>,
+  { driver }: Pick<PvFacts, 'driver'>,
+): boolean {
+  return dataSource !== undefined && csiDriverOf(driver) !== undefined;
 }

@@ -18,6 +18,7 @@ import type { PvFacts } from './persistent-volume.ts';
 import { bytesOf, gibOf } from './quantity.ts';
 import type { Survey } from './survey.ts';
 import { ec2VolumeIdOf, isDisk, isEbs, namesOfVolume } from './volume-handle.ts';
+import { isMadeForWorkClaim } from './work-disks.ts';
 
 export interface Question {
   readonly claim: ExpectedClaim;
@@ -258,6 +259,7 @@ function cloudProblems(own: OwnVolume, { claim, survey }: Question): Problem[] {
 /** A volume without owner tags is no problem by itself: not every provisioner writes them (facts 17 and 45). */
 function ownerProblems(claim: ExpectedClaim, { cloud, pv }: Candidate, id: string): Problem[] {
   const expected = { namespace: claim.namespace, name: claim.name, pv: pv?.name };
+  if (cloud && isMadeForWorkClaim(cloud)) return [];
   // a person has named it, out of the claim's own namespace: the claim had another name before
   if (claim.chosen !== undefined && cloud?.madeFor.namespace === claim.namespace) return [];
   if (cloud?.madeFor.namespace === claim.namespace && cloud.madeFor.name === claim.name) return [];

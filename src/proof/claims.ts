@@ -3,10 +3,11 @@ import { isUnfinished } from '../inventory/disks.ts';
 import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { lateDumpDoubt } from '../inventory/late-dumps.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
-import { isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
+import { isFromSource, isProvisioned, pickerOf } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ownerOf } from '../inventory/match.ts';
 import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-handle.ts';
+import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
 import { lossIn, notesOn, ofUnknownAge } from './claim-notes.ts';
 import { retainLine } from '../model/retain-line.ts';
 import {
@@ -172,7 +173,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     const text = `Volume ${id} of claim ${name} is in state ${disk.state}: no pod can use it`;
     return { state: 'bad', text, look, ...(disk.state === 'creating' && { mayCome: true }) };
   }
-  const owner = ownerOf(disk);
+  const owner = isMadeForWorkClaim(disk) ? undefined : ownerOf(disk);
   if (owner !== undefined && !isOwnName(owner, name, at))
     return { state: 'bad', text: `Claim ${name} is on volume ${id}, which was made for claim ${owner}`, look };
   // a disk that moved here long before the disaster has this cluster's data
@@ -307,7 +308,7 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   if (createdAt !== '' && !isYoung(createdAt, at)) return { state: 'ok', text: OLD };
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   // a backup of objects alone brings the claim back, and a provisioner gives it an empty volume
-  const hasData = !isProvisioned(pv) || claim.dataSource !== undefined || isFilled(claim, at.files, createdAt);
+  const hasData = !isProvisioned(pv) || isFromSource(claim, pv) || isFilled(claim, at.files, createdAt);
   if (claim.restoredBy !== undefined && hasData && !isOnOwnFolder(claim, pv, at)) return restoredFinding(claim, at);
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;

@@ -193,7 +193,9 @@ async function claimsIn(
   const place = { namespace, claims, volumes: owned, sources, choices, nodes, mounted, lost, now: targetTime(world) };
   const left = { ...place, strays, disks: cloud, dumped: said.dumped, began, setAside, givenUp };
   const missing =
-    from === undefined ? [] : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud);
+    from === undefined
+      ? []
+      : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud, kube);
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
   const own = endpoint === 'cluster' ? beforeIn(namespace, before, since) : [];
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));

@@ -9,7 +9,10 @@ import type { PodFacts } from '../inventory/workloads.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudReader, CloudVolume } from '../ports/disks.ts';
 import { isReleasedSince, LATELY, RECENT } from '../inventory/lately.ts';
+import { movedDisksIn, movedDiskText } from '../inventory/work-disks.ts';
+import type { KubeReader } from '../ports/read-world.ts';
 import { isSince } from './ground.ts';
+import { onlyBackedUp } from './only-backed-up.ts';
 
 interface Place {
   readonly namespace: string;
@@ -40,7 +43,7 @@ interface Place {
 }
 
 /** What was there before the disaster, and what no claim and no manifest names any more. */
-export async function missingFindings(place: Place, cloud: CloudReader): Promise<Finding[]> {
+export async function missingFindings(place: Place, cloud: CloudReader, kube: KubeReader): Promise<Finding[]> {
   return [
     ...youngerThanSaid(place),
     ...leftAside(place),
@@ -48,6 +51,8 @@ export async function missingFindings(place: Place, cloud: CloudReader): Promise
     ...onlyDumped(place),
     ...onlyObject(place),
     ...(await onlyCopied(place, cloud)),
+    ...(await onlyBackedUp(place, kube)),
+    ...(await besideRestored(place, cloud)),
   ];
 }
 
@@ -155,6 +160,26 @@ function onlyObject({ namespace, claims, volumes, disks, since, isSaid, now }: P
     const text = `Claim ${namespace}/${claim.name} is not there, and EC2 has no volume ${id}, on which its ${pv.name} is. Only a snapshot may have its data`;
     return [{ state: 'bad', text, look: `aws ec2 describe-snapshots --filters Name=volume-id,Values=${id}` }];
   });
+}
+
+/** A claim is on a disk that only its tags led to, and a later one may have replaced that. */
+async function besideRestored(
+  { namespace, volumes, disks = [], dumped, choices, since }: Place,
+  cloud: CloudReader,
+): Promise<Finding[]> {
+  const said = new Set(dumped.map(({ disk }) => disk));
+  const byTags = new Set(
+    volumes
+      .filter(
+        ({ createdAt = '', claim }) =>
+          isSince(createdAt, { since }) && !(`${namespace}/${claim?.name ?? ''}` in choices),
+      )
+      .map(({ handle }) => handle),
+  );
+  const taken = disks.filter(({ id }) => byTags.has(id) && !said.has(id));
+  if (taken.length === 0) return [];
+  const text = movedDiskText(await movedDisksIn(cloud, [...volumes, ...dumped], since), taken);
+  return text === undefined ? [] : [{ state: 'unseen', text, look: 'drctl volumes' }];
 }
 
 /** The disk went with the disaster, and a snapshot of it is left. */

@@ -311,6 +311,9 @@ function findingOf(
   if (ready >= wanted) return undefined;
   const pod = pods.find((one) => !one.isReady && one.name.startsWith(`${name}-`));
   const why = pod ? `${pod.name}: ${pod.because}` : 'no pod says why';
-  const look = `kubectl describe pod -n ${namespace}${pod ? ` ${pod.name}` : ''}`;
+  // where no pod could be made, only an event of the set or its ReplicaSet has the cause
+  const look = pod
+    ? `kubectl describe pod -n ${namespace} ${pod.name}`
+    : `kubectl get events -n ${namespace} --field-selector type=Warning`;
   return { state: 'bad', text: `${label} has ${ready} of ${wanted} pods ready. ${why}`, mayCome: true, look };
 }

@@ -160,7 +160,8 @@ function blocked(refused: readonly Refusal[]): Extract<Planned, { effect: 'block
 }
 
 /** The API tells of a conflict first. To force that would only lead to its second refusal. */
-const IMMUTABLE = /updates to statefulset spec for fields other than|\.spec\.volumeClaimTemplates/;
+const IMMUTABLE =
+  /updates to statefulset spec for fields other than|\.spec\.(?:volumeClaimTemplates|serviceName|podManagementPolicy)/;
 
 /** Somebody else has set a field since: whether the file is right, or they are, a person knows. */
 function conflictNext({ object, live }: Wanted, dryRun: Refused): string | undefined {

@@ -11,6 +11,7 @@ import { diskKeysOf } from '../../inventory/same-disk.ts';
 import { classFactsOf, type ClassFacts } from '../../inventory/storage-class.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf, isDisk } from '../../inventory/volume-handle.ts';
+import { movedDisksIn, movedDiskText } from '../../inventory/work-disks.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
@@ -85,6 +86,8 @@ interface Seen {
   readonly off: readonly string[];
   /** By the id of a disk: the copies that may have replaced it. */
   readonly replacements: ReadonlyMap<string, readonly string[]>;
+  /** Disks that Velero has restored for claims that no tag names. */
+  readonly unowned: readonly CloudVolume[];
   /** Names of the claims that have a snapshot of their own. */
   readonly copied: readonly string[];
   /** The dumped volumes, by the name of their claim in this namespace. */
@@ -167,6 +170,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
     replacements: await replacementsIn(seen, { known: pvs, dumped: dumps }, world.cloud, situation.impactAt),
     copied: await copiedClaims(given.namespace, seen, world, situation),
+    unowned:
+      seen.cloud?.volumes[0] && !only ? await movedDisksIn(world.cloud, [...pvs, ...dumps], situation.impactAt) : [],
     off: await machinesOff(seen, world),
     over: pvs.filter((pv) => isDisk(pv) && handles.has(diskOf(pv))),
   };
@@ -241,10 +246,8 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     wrong: lostText(found, seen.survey),
     ifNo: otherDisks(given.namespace),
     ...mindOf(
-      rehearsedText(
-        found.flatMap(({ bare }) => (bare.dump ? [] : (bare.disk ?? []))),
-        situation,
-      ),
+      movedDiskText(seen.unowned, undumped(found.filter(({ match }) => match.claim.chosen === undefined))),
+      rehearsedText(undumped(found), situation),
       passedDisksText(seen, situation),
       untriedText(seen.databases),
       moved,
@@ -258,6 +261,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     ),
     evidence,
   };
+}
+
+function undumped(found: readonly Found[]): CloudVolume[] {
+  return found.flatMap(({ bare }) => (bare.dump ? [] : (bare.disk ?? [])));
 }
 
 function pairingOf({ match, only }: { readonly match: Match; readonly only?: Bare }) {

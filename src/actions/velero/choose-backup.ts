@@ -1,3 +1,4 @@
+import type { CopiedFiles } from '../../inventory/file-backups.ts';
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
@@ -5,7 +6,7 @@ import { veleroLabel } from '../../model/velero-label.ts';
 import { addStepLine, snapshotsOf } from '../next.ts';
 import { holdsKind } from './backup-scope.ts';
 import { backupTable } from './backup-table.ts';
-import type { CopiedDisks, CopiedFiles, SnapshotsLeft } from './copied-disks.ts';
+import type { CopiedDisks, SnapshotsLeft } from './copied-disks.ts';
 import { noBackup } from './no-backup.ts';
 import { missingSnapshotsText, snapshotsGone } from './snapshots-gone.ts';
 import { concerns, type BackupFacts, type LocationFacts, type ScheduleFacts } from './survey.ts';
@@ -345,12 +346,18 @@ export function claimsIn({ name }: BackupFacts, { disks, files }: Pick<Wanted, '
 
 /** What it counts may be copies of other namespaces, and a setting for files copies nothing of a pod that does not run. */
 function noCopySeen(backup: BackupFacts, earlier: readonly BackupFacts[], wanted: Wanted): Chosen['guards'] {
-  const other = earlier.find((one) => claimsIn(one, wanted).length > 0);
-  if (wanted.volumes !== 'restore-data' || !other || claimsIn(backup, wanted).length > 0) return [];
+  const own = claimsIn(backup, wanted);
+  const moreIn = (one: BackupFacts): string[] =>
+    claimsIn(one, wanted).filter(
+      (claim) => own.length === 0 || (wanted.claims?.includes(claim) && !own.includes(claim)),
+    );
+  const other = earlier.find((one) => moreIn(one).length > 0);
+  if (wanted.volumes !== 'restore-data' || !other) return [];
+  const which = own.length === 0 ? 'any claim' : `claim ${moreIn(other).join(', ')}`;
   return [
     {
       guard: guardOf('no-copy-seen', backup.name, other.name, true),
-      because: `drctl sees no copy of any claim of ${wanted.namespace} in backup ${backup.name}. ${other.name} has ${claimsIn(other, wanted).join(', ')}`,
+      because: `drctl sees no copy of ${which} of ${wanted.namespace} in backup ${backup.name}. ${other.name} has ${moreIn(other).join(', ')}`,
       next: [
         `take that one: --backup ${other.name}`,
         `or see what it holds: velero backup describe ${backup.name} --details`,

@@ -1,7 +1,6 @@
-import { textAt } from '../../inventory/fields.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
-import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** By backup: the EC2 volume that it has a copy of, by the claim that it was made for. */
@@ -87,44 +86,4 @@ export async function snapshotsLeft(
     if (isDrctlError(error, 'NotConfigured')) return new Map();
     throw error;
   }
-}
-
-/** By the `veleroLabel` of a backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
-export type CopiedFiles = ReadonlyMap<string, ReadonlySet<string>>;
-
-const PARTS = [
-  ['velero.io/v1', 'PodVolumeBackup'],
-  ['velero.io/v2alpha1', 'DataUpload'],
-] as const;
-
-/** A Backup does not count its copies of files: pods ask for them by an annotation (velero docs: file-system-backup, opt-in). */
-export async function copiedFiles(
-  namespace: string,
-  kube: KubeReader,
-  only?: (typeof PARTS)[number][1],
-): Promise<CopiedFiles> {
-  const found = PARTS.filter(([, kind]) => kind === (only ?? kind)).map(async ([apiVersion, kind]) =>
-    (await kube.resource(apiVersion, kind)) === undefined
-      ? []
-      : kube.facts(apiVersion, kind, {}, (one) => partOf(one, namespace)),
-  );
-  const parts = (await Promise.all(found)).flat(2);
-  return new Map(
-    [...Map.groupBy(parts, ({ backup }) => backup)].map(([backup, all]) => [
-      backup,
-      new Set(all.flatMap(({ claim, isEmpty }) => (isEmpty ? [] : claim))),
-    ]),
-  );
-}
-
-function partOf(part: KubeObject, namespace: string): { backup: string; claim: string; isEmpty: boolean }[] {
-  const { labels = {}, annotations = {} } = part.metadata;
-  const claim = textAt(part, 'spec', 'sourcePVC') ?? annotations['velero.io/pvc-name'];
-  const place = textAt(part, 'spec', 'sourceNamespace') ?? textAt(part, 'spec', 'pod', 'namespace');
-  // Velero completes the copy of an empty folder, and stores nothing (velero: pkg/controller, pod_volume_backup_controller.go)
-  const isEmpty = textAt(part, 'status', 'message')?.startsWith('volume was empty') === true;
-  const isWhole = textAt(part, 'status', 'phase') === 'Completed';
-  return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty }]
-    : [];
 }

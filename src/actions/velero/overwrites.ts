@@ -1,5 +1,6 @@
 import { claimFactsOf } from '../../inventory/claim.ts';
 import { isThere } from '../../inventory/disks.ts';
+import { type CopiedFiles, copiedFiles } from '../../inventory/file-backups.ts';
 import { isMadeAfter, isReleasedSince } from '../../inventory/lately.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { taggedDisks } from '../../inventory/strays.ts';
@@ -8,7 +9,6 @@ import { digestOf } from '../../model/digest.ts';
 import { veleroLabel } from '../../model/velero-label.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import type { Chosen } from './choose-backup.ts';
-import { type CopiedFiles, copiedFiles } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
 
 interface Asked {

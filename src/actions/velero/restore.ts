@@ -1,4 +1,5 @@
 import { textAt } from '../../inventory/fields.ts';
+import { copiedFiles, type CopiedFiles } from '../../inventory/file-backups.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
@@ -11,14 +12,7 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
-import {
-  copiedDisks,
-  type CopiedDisks,
-  copiedFiles,
-  type CopiedFiles,
-  snapshotsLeft,
-  type SnapshotsLeft,
-} from './copied-disks.ts';
+import { copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
 import { emptyFilesDoubts } from './empty-files.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';

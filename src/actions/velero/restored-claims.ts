@@ -1,6 +1,7 @@
 import { backupLabelOf } from '../../inventory/backup-label.ts';
 import { type ClaimFacts, claimFactsOf } from '../../inventory/claim.ts';
 import { type FileRestore, fileRestoresIn, isFilled } from '../../inventory/file-restores.ts';
+import { isFromSource } from '../../inventory/new-volumes.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { ownsClaim, setFactsOf } from '../../inventory/workloads.ts';
@@ -89,7 +90,7 @@ function stateOf(claim: ClaimFacts, volume: Volume | undefined, known: Known): R
   if (disks && id !== undefined && (isGone(disk) || disk.state === 'error')) return 'gone';
   if (disk?.state === 'creating') return 'waiting';
   // a snapshot fills the volume once it is made, which may wait for a pod
-  if (claim.dataSource !== undefined) return 'restored';
+  if (volume ? isFromSource(claim, volume.pv) : claim.dataSource !== undefined) return 'restored';
   if (!volume || claim.phase !== 'Bound') return 'waiting';
   const { pv, isMade } = volume;
   if (isMade || isOld(disk?.createTime ?? pv.createdAt)) return 'restored';

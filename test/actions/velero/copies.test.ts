@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { chooseBackup } from '../../../src/actions/velero/choose-backup.ts';
-import { copiedFiles } from '../../../src/actions/velero/copied-disks.ts';
 import { backupFactsOf } from '../../../src/actions/velero/survey.ts';
+import { copiedFiles } from '../../../src/inventory/file-backups.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { make } from '../../consequences/objects.ts';
 import { stillWorld } from '../../inventory/still-world.ts';
@@ -45,4 +45,23 @@ it.each([
   ['was to copy files, and has none', backup('new', '09', {}, { defaultVolumesToFsBackup: true })],
 ])('a backup that %s is asked about where an earlier one has the claim', async (_, newest) => {
   expect(await choose([newest, backup('old', '08')], files('old', 'blog'))).toEqual(['new', 'no-copy-seen']);
+});
+
+it.each([
+  [['db'], ['no-copy-seen']],
+  [['repo'], []],
+])('a backup that lacks the files of claim db, where %j must come back, gives %j', (claims, names) => {
+  const copied = new Map([
+    ['new', new Set(['repo'])],
+    ['old', new Set(['repo', 'db'])],
+  ]);
+  const wanted = {
+    namespace: 'blog',
+    impactAt: '2026-11-20T10:00:00Z',
+    volumes: 'restore-data',
+    files: copied,
+    claims,
+  } as const;
+  const { guards } = chooseBackup([backup('new', '09'), backup('old', '08')], wanted, 0);
+  expect(guards.map(({ guard }) => guard.name)).toEqual(names);
 });

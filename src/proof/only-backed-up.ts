@@ -1,0 +1,50 @@
+import { copiedFiles } from '../inventory/file-backups.ts';
+import { backupTimesIn } from '../inventory/file-restores.ts';
+import { LATELY, RECENT } from '../inventory/lately.ts';
+import type { PvFacts } from '../inventory/persistent-volume.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import type { Finding } from '../model/proof.ts';
+import type { KubeReader } from '../ports/read-world.ts';
+
+interface Place {
+  readonly namespace: string;
+  readonly claims: readonly { readonly name: string }[];
+  /** All of the cluster. */
+  readonly volumes: readonly PvFacts[];
+  /** Claims, with their namespace, that a person has given up. */
+  readonly givenUp: readonly string[];
+  /** RFC 3339: when the disaster began. */
+  readonly since: string;
+}
+
+/** Claims that went with their disks, and whose files Velero had copied in the last days before. That copy expires. */
+export function onlyBackedUp(place: Place, kube: KubeReader): Promise<Finding[]> {
+  return unlessForbidden(findingsOf(place, kube), []);
+}
+
+async function findingsOf({ namespace, claims, volumes, givenUp, since }: Place, kube: KubeReader): Promise<Finding[]> {
+  const files = await copiedFiles(namespace, kube);
+  if (files.size === 0) return [];
+  const [endOf, began] = [await backupTimesIn(kube), Date.parse(since)];
+  const before = [...files]
+    .map(([backup, names]) => ({ backup, names, time: Date.parse(endOf(undefined, backup) ?? '') }))
+    .filter(({ time }) => time <= began && time > began - LATELY - RECENT)
+    .toSorted((a, b) => a.time - b.time);
+  // the last one may have skipped a claim whose pod did not run
+  const recent = before.filter(({ time }) => time > (before.at(-1)?.time ?? 0) - RECENT);
+  const newest = new Map(
+    recent.flatMap(({ backup, names }) => [...names].map((name) => [`${namespace}/${name}`, backup] as const)),
+  );
+  const known = new Set([
+    ...givenUp,
+    ...claims.map(({ name }) => `${namespace}/${name}`),
+    ...volumes.flatMap(({ claim, movedFrom }) => [claim && `${claim.namespace}/${claim.name}`, movedFrom]),
+  ]);
+  return [...newest]
+    .filter(([claim]) => !known.has(claim))
+    .map(([claim, backup]) => ({
+      state: 'unseen',
+      text: `Claim ${claim} is not there. Backup ${backup} of Velero has its files, and may be the last copy. If the claim was in use, restore it before that backup expires`,
+      look: `velero backup describe ${backup} --details`,
+    }));
+}
