@@ -90,10 +90,12 @@ export async function observeApply(
   const limit = pLimit(8);
   // as with kubectl -n: pv/rebind and the last look read the same manifests in this way
   const place = given.namespace ?? situation.about;
+  const isApplied = (object: KubeObject): boolean =>
+    (given.only === undefined || isNamed(object, given.only)) && !isNamed(object, given.exclude);
+  const dumps = read.flatMap(({ object }) => (isApplied(object) && object.kind === 'PersistentVolume' ? [] : object));
   const placed = await Promise.all(
     manifests
-      .filter(({ object }) => given.only === undefined || isNamed(object, given.only))
-      .filter(({ object }) => !isNamed(object, given.exclude))
+      .filter(({ object }) => isApplied(object))
       .map(({ object, file }) => limit(() => placedOf(strippedOf(object), file, place, kube))),
   );
   const { once, twice } = onceEach(placed);
@@ -123,7 +125,7 @@ export async function observeApply(
     places: placesOf(own.map(({ object }) => object)),
     unmatched,
     twice,
-    wouldBeEmpty: await emptyClaims(begun, world, situation),
+    wouldBeEmpty: await emptyClaims(begun, dumps, world, situation),
     unready: await unreadyDatabases(
       databases,
       kube,

@@ -170,6 +170,8 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | undef
     return `correct the file; or, if it is right, first run protect-data, since Argo CD may DELETE claims that have no set. Then let the set be made anew while its pods run on: ${commandLine(['kubectl', '-n', namespace, 'delete', 'statefulset', name, '--cascade=orphan'])}`;
   if (dryRun.status === 403 && / cannot \w+ resource /.test(dryRun.refused))
     return 'ask for the rights that this prints: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
+  if (object.kind === 'StorageClass' && /updates to \w+ are forbidden|field is immutable/.test(dryRun.refused))
+    return `a class cannot be changed, and old disks get their filesystem from it. If the file has the old class, and the fsType differs, give it another name, also in the claims. Otherwise take it out of the manifests. Compare: ${commandLine(['kubectl', 'get', 'storageclass', name, '-o', 'yaml'])}`;
   if (dryRun.status !== 409) return undefined;
   const replicas = numberAt(object, 'spec', 'replicas') ?? 1;
   if (!dryRun.refused.includes('.spec.replicas')) return 'if the cluster is right: correct the file';
@@ -249,11 +251,11 @@ function refusals(given: ApplyInput, seen: ApplySeen, situation: Situation): Ref
 }
 
 function emptyRefusal(one: EmptyClaim, { path }: ApplyInput, { about, run }: Situation): Refusal {
-  const { claim, volume, set, isFree, isInCloud } = one;
+  const { claim, volume, set, isFree, isOutside } = one;
   const [namespace = ''] = claim.split('/');
   const guard = emptyGuard(one);
-  const first = !isInCloud ? 'pv/rebind' : volume.startsWith('snap-') ? 'ebs/restore' : 'pv/rebuild';
-  const left = isInCloud ? `${volume} is left of it` : `${volume} waits for it`;
+  const first = !isOutside ? 'pv/rebind' : volume.startsWith('snap-') ? 'ebs/restore' : 'pv/rebuild';
+  const left = isOutside ? `${volume} is left of it` : `${volume} waits for it`;
   return {
     key: set,
     ...(guard && { guard }),

@@ -19,8 +19,8 @@ export interface EmptyClaim {
   readonly isNew: boolean;
   /** Somebody has taken its `claimRef` off: only the tags of its disk name the claim. */
   readonly isFree: boolean;
-  /** No PersistentVolume is left: `volume` is the id of a disk or of a snapshot. */
-  readonly isInCloud?: true;
+  /** No PersistentVolume of the cluster names the claim: `volume` is the id of a `LeftCopy`. */
+  readonly isOutside?: true;
 }
 
 interface Begun {
@@ -28,9 +28,10 @@ interface Begun {
   readonly object: KubeObject;
 }
 
-/** Of StatefulSets and databases that begin now: neither a set's controller nor an operator looks at volumes (fact 4). */
+/** Of StatefulSets and databases that begin now: neither a set's controller nor an operator looks at volumes (fact 4). `manifests` lack the volumes that the step makes. */
 export async function emptyClaims(
   begun: readonly Begun[],
+  manifests: readonly KubeObject[],
   world: ReadWorld,
   situation: Situation,
 ): Promise<EmptyClaim[]> {
@@ -45,7 +46,7 @@ export async function emptyClaims(
   const there = new Set(living.flat().map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name}`));
   const strays = await straysIn(spaces, pvs, world, situation);
   const volumes = withOwners(pvs, strays);
-  const copies = await leftCopies(spaces, { pvs, strays }, world, situation);
+  const copies = await leftCopies(spaces, { pvs, strays, manifests }, world, situation);
   const free = new Set(pvs.flatMap(({ claim, name }) => (claim ? [] : name)));
   const found = makers.flatMap(({ key, object }): EmptyClaim[] => {
     const isDatabase = operatorOf(object) !== undefined;
@@ -57,12 +58,12 @@ export async function emptyClaims(
       .filter((pv) => !there.has(labelOf(pv)) && !(hasOld && isNew(pv)))
       .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv), isFree: free.has(pv.name) }));
     // an operator replaces members, and snapshots of the earlier ones stay
-    const inCloud = (isDatabase && own.length > 0 ? [] : copiesOf(object, copies))
+    const outside = (isDatabase && own.length > 0 ? [] : copiesOf(object, copies))
       .map(({ namespace, name, id }) => ({ claim: `${namespace}/${name}`, volume: id }))
       .filter(({ claim }) => !there.has(claim) && !waiting.some((one) => one.claim === claim));
     return [
       ...waiting,
-      ...inCloud.map((one) => ({ ...one, set: key, isNew: false, isFree: false, isInCloud: true as const })),
+      ...outside.map((one) => ({ ...one, set: key, isNew: false, isFree: false, isOutside: true as const })),
     ];
   });
   return found.filter((one) => {
@@ -71,10 +72,10 @@ export async function emptyClaims(
   });
 }
 
-/** A person who has given a claim up may leave the volume that it got after the disaster, or what only the cloud has of it. */
-export function emptyGuard({ claim, volume, isNew, isInCloud }: EmptyClaim): Guard | undefined {
-  if (!isNew && !isInCloud) return undefined;
-  const [name, means] = isInCloud
+/** A person who has given a claim up may leave the volume that it got after the disaster, or what only the cloud or a dump has of it. */
+export function emptyGuard({ claim, volume, isNew, isOutside }: EmptyClaim): Guard | undefined {
+  if (!isNew && !isOutside) return undefined;
+  const [name, means] = isOutside
     ? ['begin-empty', 'If it is to begin empty']
     : ['new-volume', 'If it is to begin empty, and that new volume is not needed'];
   return { name, object: claim, evidence: digestOf({ volume }), overridable: true, means };

@@ -1,29 +1,39 @@
-import { snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { isThere, snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
+import { isNewer } from '../../inventory/new-volumes.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
-import { claimIn, type Stray } from '../../inventory/strays.ts';
+import { withSaved } from '../../inventory/saved-volumes.ts';
+import { claimIn, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
-import type { ReadWorld } from '../../ports/read-world.ts';
+import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 
-/** A disk without a PersistentVolume, or a snapshot: the cloud has data of this claim, and the cluster does not know it. */
+/** Data of a claim that the cluster does not know: a disk without a PersistentVolume, a snapshot, or a volume of the manifests. */
 export interface LeftCopy {
   readonly namespace: string;
   readonly name: string;
-  /** `vol-…` or `snap-…` */
+  /** `vol-…`, `snap-…`, or the name of a PersistentVolume. */
   readonly id: string;
 }
 
+interface Known {
+  readonly pvs: readonly PvFacts[];
+  readonly strays: readonly Stray[];
+  /** Without the PersistentVolumes that the step makes itself. */
+  readonly manifests: readonly KubeObject[];
+}
+
 /**
- * One for each claim of these namespaces: its disk, or else its newest whole snapshot. The namespace of the run is left out. There, earlier steps
+ * One for each claim of these namespaces: its dumped volume, its disk, or else its newest whole snapshot. The namespace of the run is left out. There, earlier steps
  * look at disks and snapshots, and a person may have given a claim up.
  */
 export async function leftCopies(
   namespaces: readonly string[],
-  { pvs, strays }: { readonly pvs: readonly PvFacts[]; readonly strays: readonly Stray[] },
+  { pvs, strays, manifests }: Known,
   world: ReadWorld,
   situation: Situation,
 ): Promise<LeftCopy[]> {
   const others = namespaces.filter((one) => one !== situation.about);
-  const found = await Promise.all(others.map((one) => snapshotsOfNamespace(one, pvs, world, situation)));
+  const found = await Promise.all(others.map((one) => snapshotsOfNamespace(one, pvs, world, situation, manifests)));
   const snapshots = found
     .flat()
     .flatMap(({ snapshot }) => (snapshot.state === 'completed' ? snapshot : []))
@@ -32,9 +42,20 @@ export async function leftCopies(
       const claim = claimIn(snapshot);
       return claim ? { ...claim, id: snapshot.id } : [];
     });
-  const disks = strays.flatMap(({ pv, claim, name }) =>
-    pv || !others.includes(claim.namespace) ? [] : { ...claim, id: name },
+  // the machines of a lost cluster may still run, so a disk that is in use counts too
+  const tagged = (await taggedDisks(others, pvs, world, situation)).flatMap(({ volume: cloud, pv, owner }) =>
+    pv || owner.is === 'other' || !isThere(cloud) || isNewer({ cloud, attachments: [] }, situation) ? [] : cloud,
   );
+  const disks = [...tagged, ...strays.flatMap(({ pv, disk }) => (pv ? [] : disk))].flatMap((disk) => {
+    const claim = claimIn(disk);
+    return claim ? { ...claim, id: disk.id } : [];
+  });
+  const dumped = dumpedClaimsIn(withSaved(manifests, situation)).map(({ namespace, name, volume }) => ({
+    namespace,
+    name,
+    id: volume,
+  }));
+  const all = [...snapshots, ...disks, ...dumped].filter(({ namespace }) => others.includes(namespace));
   // of two entries with one key, a Map keeps the later one
-  return [...new Map([...snapshots, ...disks].map((one) => [`${one.namespace}/${one.name}`, one])).values()];
+  return [...new Map(all.map((one) => [`${one.namespace}/${one.name}`, one])).values()];
 }

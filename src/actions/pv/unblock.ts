@@ -309,7 +309,10 @@ function madeText(one: Candidate): string {
   const clusters = one.pv ? [] : (one.cloud?.clusters ?? []);
   const tagged = clusters.length === 0 ? '' : `, tagged for cluster ${clusters.join(' and ')}`;
   const copy = one.cloud?.snapshotId === undefined ? '' : ` from ${one.cloud.snapshotId}`;
-  const used = one.pv?.phase === 'Bound' ? ', Bound now' : '';
+  const used =
+    one.pv?.phase === 'Bound'
+      ? ', Bound now'
+      : (one.cloud?.attachments.map(({ instance }) => `, attached to ${instance}`).join('') ?? '');
   return madeAt(one) === '' ? '' : ` (made ${madeAt(one).slice(0, 16)}Z${copy}${tagged}${used})`;
 }
 

@@ -22,19 +22,40 @@ function plan(text: string, still: Still, situation: Partial<Situation> = { abou
     text: one,
   }));
   const objects = [namespaceObject(), ...(still.objects ?? [])];
-  return planIn(kubeApply, { path: 'm' }, { ...still, objects, files }, situation);
+  return planIn(kubeApply, { path: 'm', exclude: ['PersistentVolume'] }, { ...still, objects, files }, situation);
 }
 
 it.each([
   ['a set', SET, { snapshots: [snapshot('data-kafka-0')] }, 'snap-0 is left of it; ebs/restore'],
   ['a database', DATABASE, { snapshots: [snapshot('orders-1')] }, 'snap-0 is left of it; ebs/restore'],
   [
+    'a set with a dump',
+    `${SET}\n---\n${JSON.stringify(pvObject({ phase: 'Bound' }))}`,
+    { noCloud: true },
+    'pv-0 is left of it',
+  ],
+  [
+    'a database with a dump',
+    `${DATABASE}\n---\n${JSON.stringify(pvObject({ phase: 'Bound', claim: 'shop/orders-1' }))}`,
+    {},
+    'pv-0 is left of it',
+  ],
+  [
+    'a set whose old node runs',
+    SET,
+    {
+      volumes: [ec2VolumeFor('vol-0', 'data-kafka-0', { attachments: [{ instance: 'i-old', state: 'attached' }] })],
+      machines: { 'i-old': 'running' },
+    },
+    'vol-0 is left of it',
+  ],
+  [
     'a set with a disk too',
     SET,
     { snapshots: [snapshot('data-kafka-0')], volumes: [ec2VolumeFor('vol-0', 'data-kafka-0')] },
     'vol-0 is left of it; pv/rebuild',
   ],
-])('%s of a second namespace does not begin empty beside what the cloud has of it', async (_, text, still, says) => {
+])('%s of a second namespace does not begin empty beside what is left of it', async (_, text, still, says) => {
   const said = blockedBecause(await plan(text, still));
   expect(said).toContain(says);
   expect(said).toContain('--param namespace=shop --alongside a5xs --because REASON');
