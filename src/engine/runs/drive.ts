@@ -230,7 +230,7 @@ async function driveLanes(context: RunContext, request: DriveRequest): Promise<E
     phases.length === context.runbook.phases.length &&
     (await prove(context, request.prover, request.store.blobs));
   if (ended && phases.length < context.runbook.phases.length)
-    context.drain.start({ is: 'until', because: `phase ${request.untilPhase ?? ''} has ended, as asked` });
+    context.drain.start({ is: 'until', because: phaseEndedText(request.untilPhase ?? '') });
   return endingNow(context, all);
 }
 
@@ -270,6 +270,11 @@ async function endRun(context: RunContext, ending: Ending, store: RunStore): Pro
     waitingFor: context.drain.waitingFor,
     state: recorder.state,
   };
+}
+
+/** Why a run pauses at its `--until`. A resume looks for it in the journal. */
+export function phaseEndedText(phase: string): string {
+  return `phase ${phase} has ended, as asked`;
 }
 
 /** The named phase and all it needs. Throws UnknownPhase. */

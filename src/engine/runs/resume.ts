@@ -1,6 +1,8 @@
 import { isOver } from '../../model/outcome.ts';
 import { digestOf, digestOfText, type Digest } from '../../model/digest.ts';
 import { DrctlError } from '../../model/errors.ts';
+import type { JournalLine } from '../../model/journal.ts';
+import { isJsonObject } from '../../model/json.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Identity } from '../../model/target.ts';
 import type { Told } from '../../model/told.ts';
@@ -12,7 +14,7 @@ import { stepsToChooseAgain } from '../questions/choose-again.ts';
 import { skippedBefore } from './carried-run.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { besideWhich } from '../cluster/cluster-lease.ts';
-import { conduct, runContextOf, endingNow, type RunRequest } from './drive.ts';
+import { conduct, phaseEndedText, runContextOf, endingNow, type RunRequest } from './drive.ts';
 import type { Ending, RunResult } from './outcome.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
 import { hasOnlyProtected } from './protect-first.ts';
@@ -33,9 +35,10 @@ export interface ResumeRequest extends RunRequest {
 
 /** Goes on from what the journal says happened and what the world says is so. */
 export async function resumeRun(given: ResumeRequest): Promise<RunResult> {
-  const before = foldRun((await given.store.read(given.run)).lines);
+  const { lines } = await given.store.read(given.run);
+  const before = foldRun(lines);
   refuseEnded(given.run, before);
-  const request = { ...given, ...besideWhich(before) };
+  const request = { ...given, ...besideWhich(before), ...untilLeft(before, lines, given) };
   const journal = await request.store.take(request.run, request.driver, { takeOver: request.takeOver });
   const context = runContextOf({ ...request, skip: { ...skippedBefore(before), ...request.skip } }, journal);
   const anew = stepsToChooseAgain(request.runbook, context.recorder.state, context.skip);
@@ -55,6 +58,21 @@ export async function resumeRun(given: ResumeRequest): Promise<RunResult> {
     data: { run: request.run, runbook: request.runbook.name, target: request.target.name },
   });
   return conduct(context, request, () => prepare(context, request));
+}
+
+/** The `--until` of a run holds until the run has paused there once. An earlier pause, as at a question, does not end it. */
+function untilLeft(
+  { opened }: RunState,
+  lines: readonly JournalLine[],
+  { runbook }: ResumeRequest,
+): { untilPhase?: string } {
+  const asked = opened && isJsonObject(opened.options) ? opened.options['until'] : undefined;
+  const phase = runbook.phases.find(({ id }) => id === asked)?.id;
+  if (phase === undefined) return {};
+  const isReached = lines.some(
+    ({ event }) => event.type === 'run.paused' && event.because.includes(phaseEndedText(phase)),
+  );
+  return isReached ? {} : { untilPhase: phase };
 }
 
 /** Everything that comes before the first step: who answers there, what still stands, what holds, what has regressed. */
