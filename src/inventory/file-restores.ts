@@ -3,6 +3,7 @@ import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { isLabelOf } from './backup-label.ts';
 import type { ClaimFacts } from './claim.ts';
 import { textAt } from './fields.ts';
+import { SECOND } from './lately.ts';
 
 /** Files that a restore of Velero has put into a volume, or is putting there (velero.io/docs, "File System Backup"). */
 export interface FileRestore {
@@ -96,7 +97,7 @@ export function isFilled(
   madeAt: string,
 ): boolean {
   const isSince = ({ endedAt }: FileRestore): boolean =>
-    endedAt === undefined || Date.parse(endedAt) >= Date.parse(madeAt);
+    endedAt === undefined || Date.parse(endedAt) + SECOND > Date.parse(madeAt);
   const ofRun = restores.filter((one) => one.restore === restoredBy && isSince(one));
   const own = ofRun.filter(({ claim }) => claim === uid || claim === `${namespace}/${name}`);
   const known = own.length > 0 ? own : ofRun.filter(({ claim }) => claim === undefined);

@@ -69,7 +69,7 @@ export function verdictsOf(
       return { state: 'in doubt', because: `made for cluster ${disk.clusters.join(' and ')}` };
     if (later) return { state: 'in doubt', because: `${later.id} is of a later one` };
     const since = idle.get(row.pv);
-    if (since !== undefined) return { state: 'in doubt', because: `in no use since ${since.slice(0, 10)}` };
+    if (since !== undefined) return { state: 'in doubt', because: `without a claim since ${since.slice(0, 10)}` };
     if (disk.snapshotId !== undefined) return { state: 'has the data', because: `restored from ${disk.snapshotId}` };
     if (when.impactAt === undefined && Date.parse(made) > when.now - LATELY)
       return { state: 'in doubt', because: 'young; when did it begin? (--incident-start)' };

@@ -1,4 +1,4 @@
-import { fieldOf } from '../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { missingAmong, type Need } from '../inventory/needs.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { isJsonObject } from '../model/json.ts';
@@ -60,16 +60,26 @@ async function servicesWithoutPods(
   const services = live.flatMap(({ metadata: { name }, spec }) => {
     const selector = fieldOf(spec, 'selector');
     const wanted = isJsonObject(selector) && names.includes(name) ? Object.entries(selector) : [];
-    return wanted.length === 0 ? [] : { name, wanted };
+    const ports = listAt(spec, 'ports').map((port) => textAt(port, 'targetPort'));
+    // a headless Service gives the addresses of its pods, whatever their ports are
+    return wanted.length === 0 ? [] : { name, wanted, ports: textAt(spec, 'clusterIP') === 'None' ? [] : ports };
   });
   const isCutOff = services.every(({ wanted }) =>
     labelled.every(({ labels }) => wanted.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value)),
   );
-  return services.flatMap(({ name, wanted }): Finding[] => {
+  return services.flatMap(({ name, wanted, ports }): Finding[] => {
+    const look = `kubectl describe service -n ${namespace} ${name}`;
+    const selected = pods.filter(({ labels }) => wanted.every(([key, value]) => fieldOf(labels, key) === value));
+    const isOpen = (port: string | undefined): boolean =>
+      port === undefined || selected.some((pod) => pod.ports.includes(port));
+    if (selected.length > 0 && ports.length > 0 && !ports.some(isOpen)) {
+      const text = `Service ${namespace}/${name} sends to port ${ports.join(' and ')}, and none of its pods has a port of that name`;
+      return [{ state: 'unseen', text, look }];
+    }
     const isMet = wanted.some(([key, value]) => labelled.some(({ labels }) => fieldOf(labels, key) === value));
     if (isMet && !isCutOff) return [];
     const text = `Service ${namespace}/${name} selects no pod, and no workload would make one. Is that right?`;
-    return [{ state: 'unseen', text, look: `kubectl describe service -n ${namespace} ${name}` }];
+    return [{ state: 'unseen', text, look }];
   });
 }
 

@@ -65,6 +65,8 @@ export interface Pod {
   readonly unmounted: readonly string[];
   /** The names of the emptyDirs that its containers mount. */
   readonly scratch: readonly string[];
+  /** The names of the ports of its containers. */
+  readonly ports: readonly string[];
   /** It has done its work, as the pod of a Job. */
   readonly hasEnded: boolean;
   /** Who made it: `ReplicaSet web-5d9f`; absent where a person did. */
@@ -142,6 +144,10 @@ export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
     labels: pod.metadata.labels,
     claims: claimsIn(listAt(pod, 'spec', 'volumes')),
     ...mountsOf(pod),
+    ports: ['containers', 'initContainers']
+      .flatMap((field) => listAt(pod, 'spec', field))
+      .flatMap((one) => listAt(one, 'ports'))
+      .flatMap((port) => textAt(port, 'name') ?? []),
     hasEnded: phase === 'Succeeded' || (phase === 'Failed' && !isMeant),
     because: reasonOf(pod, conditions),
     ...(owner && { owner: `${owner.kind} ${owner.name}` }),

@@ -1,7 +1,7 @@
 import { isThere, snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { isNewer } from '../../inventory/new-volumes.ts';
-import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { withSaved } from '../../inventory/saved-volumes.ts';
 import { claimIn, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
@@ -50,12 +50,17 @@ export async function leftCopies(
     const claim = claimIn(disk);
     return claim ? { ...claim, id: disk.id } : [];
   });
-  const dumped = dumpedClaimsIn(withSaved(manifests, situation)).map(({ namespace, name, volume }) => ({
+  const objects = withSaved(manifests, situation);
+  // a dump from after the deletion shows the volume as Released
+  const released = objects
+    .flatMap((one) => (one.kind === 'PersistentVolume' ? pvFactsOf(one) : []))
+    .flatMap(({ claim, name, phase }) => (claim && phase !== 'Bound' ? { ...claim, id: name } : []));
+  const dumped = dumpedClaimsIn(objects).map(({ namespace, name, volume }) => ({
     namespace,
     name,
     id: volume,
   }));
-  const all = [...snapshots, ...disks, ...dumped].filter(({ namespace }) => others.includes(namespace));
+  const all = [...snapshots, ...released, ...disks, ...dumped].filter(({ namespace }) => others.includes(namespace));
   // of two entries with one key, a Map keeps the later one
   return [...new Map(all.map((one) => [`${one.namespace}/${one.name}`, one])).values()];
 }

@@ -50,7 +50,7 @@ function hardestFirst(one: Problem, other: Problem): number {
 }
 
 /** No step that brings disks, volumes or classes back ends these. */
-const STUBBORN: ReadonlySet<ProblemCode> = new Set(['in-use', 'refused', 'two-volumes', 'owner', 'shared-handle', 'size', 'class', 'zone', 'no-node', 'node-folder', 'volume-mode', 'access-modes']); // prettier-ignore
+const STUBBORN: ReadonlySet<ProblemCode> = new Set(['in-use', 'attached-elsewhere', 'refused', 'two-volumes', 'owner', 'shared-handle', 'size', 'class', 'zone', 'no-node', 'node-folder', 'volume-mode', 'access-modes']); // prettier-ignore
 
 const TIMED: ReadonlySet<ProblemCode> = new Set(['two-volumes', 'new-claim']);
 

@@ -36,7 +36,7 @@ it.each([
   ],
   [
     'a database with a dump',
-    `${DATABASE}\n---\n${JSON.stringify(pvObject({ phase: 'Bound', claim: 'shop/orders-1' }))}`,
+    `${DATABASE}\n---\n${JSON.stringify(pvObject({ phase: 'Released', claim: 'shop/orders-1' }))}`,
     {},
     'pv-0 is left of it',
   ],
