@@ -156,7 +156,8 @@ function byTagsAlone(claims: readonly ClaimFacts[], at: Indexed): string {
     if (at.choices[`${namespace}/${name}`] !== undefined) return [];
     const pv = at.pvs.get(volumeName ?? '');
     const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle ?? '') ?? '');
-    if (disk && at.dumped.get(name) === disk.id) return [];
+    const had = (at.before.get(name) ?? []).flatMap((one) => (one.isBoundSince ? [] : diskOf(one)));
+    if (disk && [at.dumped.get(name), ...had].includes(disk.id)) return [];
     const isUnsaid = disk?.clusters.length === 0 && disk.madeFor.name !== undefined && !isYoung(disk.createTime, at);
     return at.since !== undefined && isUnsaid && isSince(pv?.createdAt ?? '', at) ? [disk.id] : [];
   });
@@ -187,7 +188,7 @@ const HOUR = 3_600_000;
 function madeShortlyBefore(claims: readonly ClaimFacts[], { pvs, disks, since }: Indexed): string {
   if (since === undefined) return '';
   const end = Date.parse(since);
-  const times = claims.flatMap(({ volumeName }) => {
+  const times = [...new Set(claims.map(({ volumeName }) => volumeName))].flatMap((volumeName) => {
     const made = disks?.get(ec2VolumeIdOf(pvs.get(volumeName ?? '')?.handle ?? '') ?? '')?.createTime ?? '';
     return Date.parse(made) <= end && Date.parse(made) > end - HOUR ? [made] : [];
   });

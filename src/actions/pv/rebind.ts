@@ -6,7 +6,6 @@ import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
 import { snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
-import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -14,7 +13,7 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
-import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, Problem } from '../../inventory/candidate.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
@@ -22,7 +21,6 @@ import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { blockedByCrossing } from './crossed-volumes.ts';
 import { doubtsAbout } from './doubtful-disks.ts';
-import { blockedBy, hasOwnData } from './other-clusters.ts';
 import {
   newClaimEvidence,
   NO_WORKLOADS,
@@ -50,19 +48,14 @@ import {
 import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
-import {
-  blockedByCopies,
-  givenUpText,
-  unheardChoices,
-  unnamedText,
-  waitingText,
-  wrongChoice,
-} from './unnamed-claims.ts';
+import { givenUpText, unheardChoices, unnamedText, wrongChoice } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
+import { earlierUsers } from './earlier-users.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { whyRebind, youngText } from './rebind-texts.ts';
 import { unplacedText } from './unplaced-pods.ts';
 import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
+import { withoutClaims } from './without-claims.ts';
 
 const input = z
   .strictObject({
@@ -108,6 +101,8 @@ interface Seen {
   /** Names of those that are there. */
   readonly running: readonly string[];
   readonly workloads: Workloads;
+  /** By the name of a claim. Absent where only some claims were looked at. */
+  readonly writers?: ReadonlyMap<string, readonly Problem[]>;
   readonly snapshots: readonly CloudSnapshot[];
   /** Of volumes of the namespace's claims, where one of these was in no use before the disaster. */
   readonly copies: readonly CloudSnapshot[];
@@ -212,6 +207,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
           )
         : [],
     ...(!only && { origins: await originsOf(used, world.cloud, situation.impactAt) }),
+    ...(!only && { writers: await earlierUsers(given.namespace, matches, world.kube(endpoint)) }),
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),
   };
 }
@@ -236,7 +232,12 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const matched = matchVolumes(leaves ? leaving(survey) : survey, expected, whenOf(given, situation));
   const all = withOldMembers(matched, seen.databases).map((match) => ({
     ...match,
-    problems: [...match.problems, ...usageProblems(match, workloads), ...laterProblems(match, seen.copies, situation)],
+    problems: [
+      ...(seen.writers?.get(match.claim.name) ?? []),
+      ...match.problems,
+      ...usageProblems(match, workloads),
+      ...laterProblems(match, seen.copies, situation),
+    ],
   }));
   const adopted = adoptedOf({
     all: seen.all.filter(({ name }) => !isGivenUp(name, given, situation)),
@@ -329,38 +330,8 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   };
 }
 
-/** Nothing names a claim: that may be so, or a slip in the path. */
-function withoutClaims(given: Input, seen: Seen, situation: Situation): Planned {
-  const { survey } = seen;
-  const { elsewhere = [] } = survey.cloud ?? {};
-  if (seen.databases.length > 0 && elsewhere.length > 0 && !hasOwnData(seen))
-    return blockedBy(elsewhere, given, situation);
-  const copied = hasDisks(survey)
-    ? undefined
-    : blockedByCopies(given.namespace, seen.copies, seen.databases, situation);
-  if (copied) return copied;
-  if (seen.isDescribed && !hasDisks(survey))
-    return (
-      blockedByEmptyDatabase(given.namespace, seen, situation) ?? {
-        effect: 'satisfied',
-        because: `${given.namespace} has no claims, and there is no volume of it`,
-      }
-    );
-  return {
-    effect: 'blocked',
-    because: `no claim of namespace ${given.namespace} is named by ${given.manifests ?? 'the input'}`,
-    ...(seen.databases.length === 0 && { mind: `The run may stop: no manifest names a claim of ${given.namespace}` }),
-    next: [waitingText(survey, seen.databases), `see what survived: drctl volumes --namespace ${given.namespace}`],
-  };
-}
-
 function namespaceOf({ kind, metadata }: KubeObject): string | undefined {
   return kind === 'Namespace' ? metadata.name : metadata.namespace;
-}
-
-function hasDisks({ volumes, strayed = [], claims, cloud }: Survey): boolean {
-  const disks = strayed.filter(({ handle }) => ec2VolumeIdOf(handle) !== undefined);
-  return volumes.length + disks.length + claims.length + (cloud?.volumes.length ?? 0) > 0;
 }
 
 /** Of all claims of the step, also of those that are not looked at this time. */

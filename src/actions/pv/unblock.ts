@@ -1,8 +1,8 @@
 import { type Candidate, isNamed, type Problem, type ProblemCode } from '../../inventory/candidate.ts';
+import { textAt } from '../../inventory/fields.ts';
 import { isWaiting } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
-import { textAt } from '../../inventory/fields.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
@@ -153,7 +153,17 @@ function noVolumeLines(match: Match): string[] {
 }
 
 function copyLines(match: Match): string[] {
+  const {
+    claim: { name, origin },
+    live,
+  } = match;
+  const source = live ? undefined : (textAt(origin, 'dataSource', 'name') ?? textAt(origin, 'dataSourceRef', 'name'));
   return [
+    ...(source === undefined
+      ? []
+      : [
+          `its manifest names the dataSource ${source}, which drctl does not use. If that has its last data, apply claim ${name} yourself, and resume once it is Bound`,
+        ]),
     'look for a backup: velero backup get',
     'look for CSI snapshots, which may outlive their namespace: kubectl get volumesnapshotcontents',
     ...outsideLines(match),
