@@ -47,6 +47,8 @@ import {
   blockedByUnread,
   type Orphan,
   orphanedSnapshots,
+  type Short,
+  shortAmong,
   untaggedSnapshots,
 } from './untagged-snapshots.ts';
 import {
@@ -73,6 +75,7 @@ interface Seen extends OthersSeen {
   readonly copies: ReadonlySet<string>;
   /** Of the namespace, and of no claim that anybody knows. */
   readonly orphans: readonly Orphan[];
+  readonly short: Short | undefined;
   /** The manifests of the namespace, then its workloads. */
   readonly objects: readonly KubeObject[];
   readonly classes: readonly ClassFacts[];
@@ -130,8 +133,15 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const all = [...snapshots.filter(({ snapshot }) => !tied.has(snapshot.id)), ...untagged];
   const dumped = dumpedClaimsIn([...objects, ...lastBound(situation, targetTime(world))], given.namespace);
   const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
+  const members = [
+    ...left,
+    ...[...claims, ...dumped, ...seen.volumes.flatMap(({ claim }) => claim ?? [])].map(({ name }) => name),
+  ];
+  const short = only ? undefined : shortAmong(given.namespace, members, here);
   const orphans =
-    open.length > 0 ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation) : [];
+    open.length > 0 || short
+      ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation)
+      : [];
   const moved = await perhapsMoved(tagged, world, situation);
   const unsure = live ? [] : undecided(expected, seen, situation);
   const copies = await emptyCopies(seen.cloud?.volumes ?? [], world.cloud, situation.impactAt);
@@ -141,7 +151,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
       ? await Promise.all([workloadsIn(given.namespace, kube), classesIn(objects, kube)])
       : [[], []];
   const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
-  const found = { ...others, snapshots: all, moved, holders, copies, orphans };
+  const found = { ...others, snapshots: all, moved, holders, copies, orphans, short };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
@@ -196,7 +206,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
-    blockedByOrphans(choices, seen.orphans, situation) ??
+    blockedByOrphans(choices, seen, situation) ??
     askAboutLate(choices, isGone, situation) ??
     (unclear.length === 0 ? ofOthers : undefined);
   if (doubted) return doubted;

@@ -2,6 +2,8 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { textAt } from '../../inventory/fields.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
+import { missingMembersOf } from '../../inventory/operators/members.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { claimsOfContents, contentsOf } from '../../inventory/volume-snapshots.ts';
@@ -107,15 +109,42 @@ export async function orphanedSnapshots(
     .map((one) => ({ ...one, called: textAt(contents.get(one.id), 'spec', 'volumeSnapshotRef', 'name') ?? '' }));
 }
 
+/** A database that lacks a member. Only volumes tell the names of its claims, so no claim is missed. */
+export interface Short {
+  readonly namespace: string;
+  /** Its kind and name. */
+  readonly database: string;
+}
+
+/** The first such one. `claims` are the names of all that are known. */
+export function shortAmong(
+  namespace: string,
+  claims: readonly string[],
+  manifests: readonly KubeObject[],
+): Short | undefined {
+  const found = manifests.find(
+    (one) =>
+      operatorOf(one) &&
+      (missingMembersOf(one, claims, manifests) > 0 ||
+        operatorOf(one)
+          ?.allClaimsOf?.(one)
+          .some((name) => !claims.includes(name))),
+  );
+  return found && { namespace, database: `${found.kind} ${found.metadata.name}` };
+}
+
 /** Nobody is to give a claim up, or to take an older snapshot of it, while such a snapshot may have its data. */
 export function blockedByOrphans(
   choices: readonly Choice[],
-  orphans: readonly Orphan[],
+  { orphans, short }: { readonly orphans: readonly Orphan[]; readonly short: Short | undefined },
   situation: Situation,
 ): Planned | undefined {
   const laterThan = ({ only }: Choice) =>
     newestOfEach(orphans).filter(({ startTime }) => startTime > (only?.startTime ?? ''));
-  const choice = choices.find((one) => !(one.several ?? one.pending ?? one.claim.chosen) && laterThan(one).length > 0);
+  const member: Choice[] = short ? [{ claim: { namespace: short.namespace, name: 'CLAIM' } }] : [];
+  const choice = [...choices, ...member].find(
+    (one) => !(one.several ?? one.pending ?? one.claim.chosen) && laterThan(one).length > 0,
+  );
   if (!choice) return undefined;
   const { claim, only } = choice;
   const newest = [...laterThan(choice), ...(only ? [only] : [])];
@@ -128,7 +157,7 @@ export function blockedByOrphans(
     orphans.flatMap((one) => (one.id === id && one.called ? ` (VolumeSnapshot ${one.called})` : [])).join();
   return {
     effect: 'blocked',
-    because: `${of} has no volume. VolumeSnapshots of ${claim.namespace} have left snapshots of ${counted(laterThan(choice).length, 'disk')}, and nothing says of which claim each is`,
+    because: `${short && member.includes(choice) ? `a member of ${short.database}` : of} has no volume. VolumeSnapshots of ${claim.namespace} have left snapshots of ${counted(laterThan(choice).length, 'disk')}, and nothing says of which claim each is`,
     next: [
       ...newest.map(
         (one) => `if ${one.volumeId} was its disk, as of ${one.startTime}${nameOf(one)}: --choose ${of}=${one.id}`,

@@ -19,6 +19,7 @@ import { strippedOf } from './strip.ts';
 import { unmetNeeds } from './unmet-needs.ts';
 import { type Freed, freedVolumes } from './freed-volumes.ts';
 import { isNamed } from './named-kinds.ts';
+import { withNewPools } from './new-pools.ts';
 
 /** One object of the directory, as it should be and as it is. */
 export interface Wanted {
@@ -104,6 +105,7 @@ export async function observeApply(
   const wanted = await Promise.all(chosen.map((one) => limit(() => withLive(one, given, situation, kube, namespaces))));
   const begun = wanted.filter(({ live, namespaced, object }) => !live && !(namespaced && !object.metadata.namespace));
   const databases = begun.filter(({ object, leaving }) => operatorOf(object) && !leaving);
+  const grown = withNewPools(begun);
   const unmatched = (given.only ?? []).filter((one) => !manifests.some(({ object }) => isNamed(object, [one])));
   const unmet = only
     ? undefined
@@ -125,9 +127,9 @@ export async function observeApply(
     places: placesOf(own.map(({ object }) => object)),
     unmatched,
     twice,
-    wouldBeEmpty: await emptyClaims(begun, dumps, world, situation),
+    wouldBeEmpty: await emptyClaims([...begun, ...grown], dumps, world, situation),
     unready: await unreadyDatabases(
-      databases,
+      [...databases, ...grown],
       kube,
       manifests.map(({ object }) => object),
     ),

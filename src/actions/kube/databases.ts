@@ -7,17 +7,13 @@ import { commandLine } from '../../model/quote.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { showLine } from '../next.ts';
 import { misfitOf } from './database-members.ts';
+import { type Begun, isOfNewMember } from './new-pools.ts';
 
 /** A database that its operator would not find its data for, and begin empty or with the wrong primary. */
 export interface Unready {
   readonly database: string;
   readonly because: string;
   readonly next: readonly string[];
-}
-
-interface Found {
-  readonly key: string;
-  readonly object: KubeObject;
 }
 
 /** Of a database that is to be made, the claims that its operator must find, with their volumes. */
@@ -28,7 +24,7 @@ interface Own {
 
 /** An operator looks at claims once, when its database is new: they must be there, Bound and marked by then. */
 export async function unreadyDatabases(
-  databases: readonly Found[],
+  databases: readonly Begun[],
   kube: KubeReader,
   beside: readonly KubeObject[] = [],
 ): Promise<Unready[]> {
@@ -36,7 +32,8 @@ export async function unreadyDatabases(
   const claims = await Promise.all(
     spaces.map((namespace) => kube.facts('v1', 'PersistentVolumeClaim', { namespace }, claimFactsOf)),
   );
-  return databases.flatMap(({ key, object }) => {
+  return databases.flatMap((database) => {
+    const { key, object, pools } = database;
     const operator = operatorOf(object);
     if (!operator) return [];
     const own = claims.flat().flatMap((live) => {
@@ -44,12 +41,19 @@ export async function unreadyDatabases(
       return marks && !isLeftOut(live, marks) ? [{ live, marks }] : [];
     });
     const names = own.map(({ live }) => live.name);
+    const starting = own.filter(({ live }) => isOfNewMember(database, live.name));
+    const byHand = () =>
+      pools ? operator.pools?.whyNot(object, pools, names, beside) : operator.byHand?.(object, names, beside);
     const found =
-      notBound({ operator, claims: own }) ??
+      notBound({ operator, claims: starting }) ??
       notMarked({ operator, claims: own }) ??
-      misfitOf(object, names, beside) ??
+      misfitOf(
+        object,
+        starting.map(({ live }) => live.name),
+        beside,
+      ) ??
       noPrimary(own, operator.adoption) ??
-      (own.length > 0 ? operator.byHand?.(object, names, beside) : undefined);
+      (own.length > 0 ? byHand() : undefined);
     return found ? [{ database: key, ...found }] : [];
   });
 }

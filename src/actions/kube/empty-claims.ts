@@ -9,6 +9,7 @@ import { digestOf } from '../../model/digest.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { claimsIn } from '../pv/expected-claims.ts';
 import { type LeftCopy, leftCopies } from './left-copies.ts';
+import { type Begun, isOfNewMember } from './new-pools.ts';
 
 /** A claim that is not there although a volume waits for it: its set or database would get a new, empty one. */
 export interface EmptyClaim {
@@ -21,11 +22,6 @@ export interface EmptyClaim {
   readonly isFree: boolean;
   /** No PersistentVolume of the cluster names the claim: `volume` is the id of a `LeftCopy`. */
   readonly isOutside?: true;
-}
-
-interface Begun {
-  readonly key: string;
-  readonly object: KubeObject;
 }
 
 /** Of StatefulSets and databases that begin now: neither a set's controller nor an operator looks at volumes (fact 4). `manifests` lack the volumes that the step makes. */
@@ -48,9 +44,13 @@ export async function emptyClaims(
   const volumes = withOwners(pvs, strays);
   const copies = await leftCopies(spaces, { pvs, strays, manifests }, world, situation);
   const free = new Set(pvs.flatMap(({ claim, name }) => (claim ? [] : name)));
-  const found = makers.flatMap(({ key, object }): EmptyClaim[] => {
+  const found = makers.flatMap((maker): EmptyClaim[] => {
+    const { key, object } = maker;
+    const starts = (name = ''): boolean => isOfNewMember(maker, name);
     const isDatabase = operatorOf(object) !== undefined;
-    const own = isDatabase ? ofDatabase(object, volumes, situation) : ofSet(object, volumes);
+    const own = isDatabase
+      ? ofDatabase(object, volumes, situation).filter(({ claim }) => starts(claim?.name))
+      : ofSet(object, volumes);
     const isNew = (pv: PvFacts): boolean => isProvisioned(pv) && isMadeAfter(pv.createdAt, situation.impactAt);
     // a database with claims on old volumes does not miss the members of a second life that began empty
     const hasOld = isDatabase && own.some((pv) => there.has(labelOf(pv)) && pv.phase === 'Bound' && !isNew(pv));
@@ -59,6 +59,7 @@ export async function emptyClaims(
       .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv), isFree: free.has(pv.name) }));
     // an operator replaces members, and snapshots of the earlier ones stay
     const outside = (isDatabase && own.length > 0 ? [] : copiesOf(object, copies))
+      .filter(({ name }) => starts(name))
       .map(({ namespace, name, id }) => ({ claim: `${namespace}/${name}`, volume: id }))
       .filter(({ claim }) => !there.has(claim) && !waiting.some((one) => one.claim === claim));
     return [

@@ -4,6 +4,7 @@ import { isNewer } from '../../inventory/new-volumes.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { withSaved } from '../../inventory/saved-volumes.ts';
 import { claimIn, type Stray, taggedDisks } from '../../inventory/strays.ts';
+import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 
@@ -11,7 +12,7 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 export interface LeftCopy {
   readonly namespace: string;
   readonly name: string;
-  /** `vol-…`, `snap-…`, or the name of a PersistentVolume. */
+  /** `vol-…`, `snap-…`, the name of a PersistentVolume, or the words `a VolumeSnapshot`. */
   readonly id: string;
 }
 
@@ -60,7 +61,12 @@ export async function leftCopies(
     name,
     id: volume,
   }));
-  const all = [...snapshots, ...released, ...disks, ...dumped].filter(({ namespace }) => others.includes(namespace));
+  const ofDrivers = others
+    .flatMap((one) => sourcesBefore(manifests, one, situation.impactAt))
+    .map(({ namespace, claim }) => ({ namespace, name: claim, id: 'a VolumeSnapshot' }));
+  const all = [...ofDrivers, ...snapshots, ...released, ...disks, ...dumped].filter(({ namespace }) =>
+    others.includes(namespace),
+  );
   // of two entries with one key, a Map keeps the later one
   return [...new Map(all.map((one) => [`${one.namespace}/${one.name}`, one])).values()];
 }

@@ -1,7 +1,9 @@
 import { servedOf } from '../../inventory/flux.ts';
+import { isReleasedSince } from '../../inventory/lately.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
 import { inUseAt } from '../../inventory/operators/in-use.ts';
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { savedAmong } from '../../inventory/saved-volumes.ts';
 import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
@@ -39,6 +41,29 @@ export async function awaitedIn(
     .map(({ claim }) => claim)
     .filter((claim) => elected.some((one) => operatorOf(one)?.marksOf(one, claim)));
   return [...here.flatMap(({ claim }) => claim?.name ?? []), ...copied].filter((name) => !passed.has(name));
+}
+
+/**
+ * Names of the claims that dumped or saved volumes have lost in this disaster. A dump without times, beside a member that is Bound, shows a
+ * member that was replaced. `now` is in ms since 1970.
+ */
+export function releasedIn(
+  namespace: string,
+  { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
+  situation: Pick<Situation, 'impactAt' | 'saved'>,
+  now: number,
+): string[] {
+  const here = objects
+    .flatMap((one) => (one.kind === 'PersistentVolume' ? pvFactsOf(one) : []))
+    .filter(({ claim }) => claim?.namespace === namespace);
+  const databaseOf = ({ claim }: PvFacts) => databases.find((one) => operatorOf(one)?.marksOf(one, claim?.name ?? ''));
+  const living = new Set(here.filter(({ phase }) => phase === 'Bound').map(databaseOf));
+  const isSaved = savedAmong(situation);
+  const when = { now, ...(situation.impactAt !== undefined && { since: situation.impactAt }) };
+  return here
+    .filter((pv) => pv.phase !== 'Bound' && isReleasedSince(pv, when))
+    .filter((pv) => pv.phaseSince !== undefined || isSaved(pv) || !living.has(databaseOf(pv)))
+    .flatMap(({ claim }) => claim?.name ?? []);
 }
 
 /** Names of databases that are there, of operators that take over claims only while their resource is new. */

@@ -100,8 +100,10 @@ export function blocked(
   const problems = contested.flatMap((match) =>
     match.problems.map(({ code, text }) => [`${match.claim.namespace}/${match.claim.name}`, code, text]),
   );
-  const first = problems[0]?.[2] ?? '';
-  const more = new Set(problems.map(([, , text]) => text)).size - 1;
+  // one command overrides them all, so each kind is told
+  const kinds = [...Map.groupBy(problems, ([, code]) => code).values()].map(([one]) => one?.[2] ?? '');
+  const told = guards.every(({ overridable }) => overridable) ? kinds : kinds.slice(0, 1);
+  const more = new Set(problems.map(([, , text]) => text)).size - told.length;
   // an earlier step may still make the PersistentVolume of what was chosen
   const stubborn = contested
     .filter(({ claim, candidates }) => claim.chosen === undefined || candidates.length > 0)
@@ -130,7 +132,7 @@ export function blocked(
         contested.map((match) => unblockLines(match, volumes, situation, leaving)),
       ),
     ],
-    because: `${first}${more > 0 ? ` (and ${more} more)` : ''}`,
+    because: `${told.join('. Also: ')}${more > 0 ? ` (and ${more} more)` : ''}`,
     evidence: [
       { title: 'What speaks against it', columns: ['claim', 'code', 'finding'], rows: problems },
       evidenceOf('Side by side', contested.flatMap(rowsOf)),

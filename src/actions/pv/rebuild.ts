@@ -23,6 +23,7 @@ import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
+import { releasedIn } from './awaited.ts';
 import { otherDriverText, otherPolicyText, unclaimedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
@@ -134,7 +135,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     async (databases, objects) => {
       const seen = await survey(world, scope);
-      return taggedClaims(seen, await copiedClaims(given.namespace, seen, world, situation), { databases, objects });
+      const released = releasedIn(given.namespace, { databases, objects }, situation, targetTime(world));
+      const copied = await copiedClaims(given.namespace, seen, world, situation);
+      return [...released, ...taggedClaims(seen, copied, { databases, objects })];
     },
     // a volume is reserved for its claim, whoever makes that
     (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),

@@ -25,8 +25,8 @@ export function terminatingLines(matches: readonly Match[]): string[] {
   const where = `kubectl -n ${matches[0]?.claim.namespace ?? ''}`;
   const [claim, isGone] =
     matches.length === 1
-      ? ['its claim', 'the volume is gone, put that file']
-      : ['their claims', 'the volumes are gone, put these files'];
+      ? ['its claim', 'the volume is gone, resume. If the run then misses it, put that file']
+      : ['their claims', 'the volumes are gone, resume. If the run then misses them, put these files'];
   return [
     ...volumes.map((name) => `keep its object: ${saveLine(name)}`),
     ...new Set(matches.filter(({ live }) => live).flatMap((one) => [...adoptionLines(one), ...stopLines(one)])),

@@ -90,8 +90,11 @@ export function nextText({ next = [], guards = [] }: Pick<PlannedStep, 'next' | 
   // the flags of all answers in one line would be pasted, and say all of them
   else if (guards.length > 0 && answersAmong(guards).length === 0) {
     const flags = guards.map((one) => `--override ${guardLabel(one)}`).join(' ');
-    const means = guards.find((one) => one.means !== undefined)?.means;
-    const when = isAsked(guards) ? 'Without a terminal, this says yes' : (means ?? 'If you know better');
+    const meanings = [...Map.groupBy(guards, (one) => one.means ?? 'If you know better')];
+    const means = meanings
+      .map(([text, own]) => (meanings.length > 1 ? `${text} (${own.map(guardLabel).join(', ')})` : text))
+      .join('. ');
+    const when = isAsked(guards) ? 'Without a terminal, this says yes' : means;
     lines.push(`${when}: ${resume} ${flags} --because "…"`);
   }
   return lines.map((line) => `\n${line}`).join('');

@@ -55,8 +55,26 @@ export interface Operator {
     claims: readonly string[],
     beside: readonly KubeObject[],
   ) => { readonly because: string; readonly next: readonly string[] } | undefined;
+  /** Absent: its resource alone says which members a database has. */
+  readonly pools?: Pools;
   /** Absent: it finds its claims at any time, and the members find out themselves who has the newest data. */
   readonly adoption?: Adoption;
+}
+
+/** Objects of their own that each give a database some members. One may be made while its database is there. */
+export interface Pools {
+  readonly kind: string;
+  /** The label with the name of the database. */
+  readonly label: string;
+  /** The name of the pool that a claim of the database is of. */
+  readonly poolOf: (database: KubeObject, claim: string) => string | undefined;
+  /** Why these new pools would not start on their data, and what to do. Undefined: they would. */
+  readonly whyNot: (
+    database: KubeObject,
+    pools: readonly KubeObject[],
+    claims: readonly string[],
+    beside: readonly KubeObject[],
+  ) => ReturnType<NonNullable<Operator['byHand']>>;
 }
 
 /** Members of which the manifest tells the number, and not the names. */

@@ -29,6 +29,12 @@ export const strimzi: Operator = {
   placementOf,
   harmOfOlder,
   byHand,
+  pools: {
+    kind: 'KafkaNodePool',
+    label: 'strimzi.io/cluster',
+    poolOf: (kafka, claim) => nodeIdsOf(kafka.metadata.name, [claim])[0]?.[0],
+    whyNot: whyNotPools,
+  },
   ifMadeEarly:
     'With KRaft it then has a new status.clusterId, which its old volumes refuse. Before its pods start, write back the id from meta.properties on these volumes. Its pools may also have other node ids now, and leave their old claims unused',
 };
@@ -179,8 +185,58 @@ function harmOfOlder(
 type ByHand = ReturnType<NonNullable<Operator['byHand']>>;
 
 function byHand(kafka: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): ByHand {
-  const steps = withOldIds(kafka, claims, beside);
-  const empty = emptyControllers(kafka, claims, beside);
+  return afterControllers(kafka, emptyControllers(kafka, claims, beside), withOldIds(kafka, claims, beside));
+}
+
+/** A new pool gets the lowest ids that are free, unless its annotation names others. */
+function whyNotPools(
+  kafka: KubeObject,
+  pools: readonly KubeObject[],
+  claims: readonly string[],
+  beside: readonly KubeObject[],
+): ByHand {
+  const had = new Map(nodeIdsOf(kafka.metadata.name, claims));
+  const next = pools.flatMap((pool) => {
+    const { name, annotations = {} } = pool.metadata;
+    const [ids, said] = [had.get(name) ?? [], annotations[NEXT_IDS]?.replaceAll(' ', '')];
+    const isRight =
+      said === undefined ? pools.length === 1 && ids.every((id, at) => id === at) : said === `[${ids.join(',')}]`;
+    return ids.length === 0 || isRight
+      ? []
+      : [
+          ...exportedIds(kafka, [name, ids], beside),
+          `give pool ${name} the annotation ${NEXT_IDS}: "[${ids.join(',')}]" in its manifest: --accept-definition --because "…"`,
+        ];
+  });
+  const isVoting = pools.some(({ spec }) => textsAt(spec, 'roles').includes('controller'));
+  const empty = isVoting ? emptyControllers(kafka, claims, beside) : undefined;
+  if (empty === undefined) return next.length === 0 ? undefined : { because: OTHER_IDS, next };
+  return afterControllers(kafka, empty, {
+    because: OTHER_IDS,
+    next: [...next, 'create the pools yourself, and resume'],
+  });
+}
+
+const OTHER_IDS = 'Strimzi may give its nodes other ids than its old volumes have';
+
+/** A warning, where an export of the pool has other ids than its claims. */
+function exportedIds(
+  kafka: KubeObject,
+  [pool, ids]: readonly [string, readonly number[]],
+  beside: readonly KubeObject[],
+): string[] {
+  const said = poolsOf(kafka, beside).flatMap((one) =>
+    one.metadata.name === pool ? listAt(one, 'status', 'nodeIds').map(Number) : [],
+  );
+  return said.length === 0 || (said.every((id) => ids.includes(id)) && ids.every((id) => said.includes(id)))
+    ? []
+    : [
+        `check the ids first: the export of pool ${pool} has nodes ${said.join(', ')}, and its claims are of ${ids.join(', ')}. A disk may be missing, or be left from an earlier node`,
+      ];
+}
+
+/** `empty` says which controllers have no claim. */
+function afterControllers(kafka: KubeObject, empty: string | undefined, steps: ByHand): ByHand {
   if (empty === undefined) return steps;
   return {
     because: `${empty}. Empty controllers know no topic, and the brokers may then DELETE their partitions`,
@@ -208,6 +264,7 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   const mayDeleteTopics = hasZooKeeper && fieldOf(kafka, 'spec', 'entityOperator', 'topicOperator') !== undefined;
   if (hasZooKeeper && isInOrder && !mayDeleteTopics) return undefined;
   const first = [
+    ...pools.flatMap((one) => exportedIds(kafka, one, beside)),
     ...(mayDeleteTopics
       ? [
           'unless you have the KafkaTopic of each topic, also of __consumer_offsets, take topicOperator out of the manifest: --accept-definition --because "…"',
@@ -221,9 +278,7 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   ];
   if (hasZooKeeper)
     return {
-      because: mayDeleteTopics
-        ? 'its Topic Operator may DELETE each topic whose KafkaTopic is missing'
-        : 'Strimzi may give its nodes other ids than its old volumes have',
+      because: mayDeleteTopics ? 'its Topic Operator may DELETE each topic whose KafkaTopic is missing' : OTHER_IDS,
       next: [...first, 'then create the Kafka, and resume'],
     };
   const id = JSON.stringify({ status: { clusterId: 'OLD_ID' } });
