@@ -133,10 +133,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const all = [...snapshots.filter(({ snapshot }) => !tied.has(snapshot.id)), ...untagged];
   const dumped = dumpedClaimsIn([...objects, ...lastBound(situation, targetTime(world))], given.namespace);
   const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
-  const members = [
-    ...left,
-    ...[...claims, ...dumped, ...seen.volumes.flatMap(({ claim }) => claim ?? [])].map(({ name }) => name),
-  ];
+  const known = [...claims, ...dumped, ...seen.volumes.flatMap(({ claim }) => claim ?? [])];
+  const members = [...left, ...known.flatMap(({ namespace, name }) => (namespace === given.namespace ? name : []))];
   const short = only ? undefined : shortAmong(given.namespace, members, here);
   const orphans =
     open.length > 0 || short
