@@ -2,7 +2,6 @@ import type { Situation } from '../model/action.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
-import { isReleasedSince } from './lately.ts';
 import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
 
 /**
@@ -37,14 +36,6 @@ export function withSaved(manifests: readonly KubeObject[], { saved }: Pick<Situ
 /** The name of a saved volume whose own name is taken. */
 export function secondNameOf(name: string): string {
   return `${name}-saved`;
-}
-
-/** The saved volumes that were in use until this disaster, as a dump of before it would show them. `now`: ms since 1970. */
-export function lastBound(situation: Pick<Situation, 'saved' | 'impactAt'>, now: number): KubeObject[] {
-  const when = { now, ...(situation.impactAt !== undefined && { since: situation.impactAt }) };
-  return withSaved([], situation)
-    .filter((one) => isReleasedSince(pvFactsOf(one), when))
-    .map((one) => ({ ...one, status: { phase: 'Bound' } }));
 }
 
 /** Tells whether a run has saved a volume on the disk of this one. */

@@ -13,9 +13,12 @@ export async function withoutReplaced(
     databases,
     left,
     chosen,
+    members,
   }: {
     readonly databases: readonly KubeObject[];
     readonly left: readonly string[];
+    /** The claims that dumps tell of. */
+    readonly members: readonly string[];
     readonly chosen: Readonly<Record<string, string>>;
   },
   follow: (claims: readonly string[]) => Promise<readonly Holders[]>,
@@ -27,7 +30,14 @@ export async function withoutReplaced(
   const moved = found.flatMap(({ claim, all }) =>
     all.some(({ by }) => by === 'copy' || by === 'snapshot') ? claim.name : [],
   );
-  return names.filter((name) => moved.includes(name) || !isReplacedMember(name, databases, left));
+  // a dump that has none of the members with a disk may be the later state
+  const confirmed = left.filter((name) => members.includes(name));
+  const later = members.filter(
+    (name) => isReplacedMember(name, open, left) && !isReplacedMember(name, open, confirmed),
+  );
+  return names.filter(
+    (name) => moved.includes(name) || later.includes(name) || !isReplacedMember(name, databases, left),
+  );
 }
 
 /** An operator replaces members, and snapshots of the earlier ones stay. Where another member has its disk, the operator copies from that. */

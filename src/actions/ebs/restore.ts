@@ -11,7 +11,7 @@ import { untriedText } from '../../inventory/operators/index.ts';
 import { type Match, matchVolumes } from '../../inventory/match.ts';
 import { isClone, isNewer, isRestored } from '../../inventory/new-volumes.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { lastBound } from '../../inventory/saved-volumes.ts';
+import { withSaved } from '../../inventory/saved-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -24,6 +24,7 @@ import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts'
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
+import { dumpedMembers, releasedLately } from '../pv/dumped-members.ts';
 import { isBoundByHand } from '../pv/rebind-changes.ts';
 import { SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from '../pv/wanted-claims.ts';
 import {
@@ -114,11 +115,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const left = [...oldDisksIn(seen, situation).keys()];
   const { claims, objects } = await wantedClaims(given, world, situation, (databases, manifests) => {
     const dumped = [...claimsByContent(manifests).values()].filter((one) => one.namespace === given.namespace);
-    const names = [...copied, ...dumped.map(({ name }) => name)];
+    const members = dumpedMembers(given.namespace, manifests, situation, targetTime(world));
+    const names = [...copied, ...members, ...dumped.map(({ name }) => name)];
     const sources = { survey: seen, pvs, dumped: dumpedClaimsIn(manifests, given.namespace), snapshots };
     const claimOf = (name: string) => ({ namespace: given.namespace, name });
     const chosen = { ...given.choose, ...choicesIn(given.namespace, situation.choices) };
-    return withoutReplaced(names, { databases, left, chosen }, (some) =>
+    return withoutReplaced(names, { databases, left, chosen, members }, (some) =>
       holdersOf(some.map(claimOf), sources, world.cloud, situation),
     );
   });
@@ -126,12 +128,23 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const here = objects.filter(({ metadata }) => (metadata.namespace ?? given.namespace) === given.namespace);
   const open = withoutOldVolume(expected, seen, situation);
   const live = seen.cloud ? await csiObjects(given.namespace, world.kube(endpoint)) : [];
+  const released = releasedLately(
+    given.namespace,
+    [...objects, ...withSaved([], situation)],
+    situation,
+    targetTime(world),
+  );
   const untagged = seen.cloud
-    ? await untaggedSnapshots(given.namespace, open, { objects: [...objects, ...(live ?? [])], pvs }, world)
+    ? await untaggedSnapshots(
+        given.namespace,
+        open,
+        { objects: [...objects, ...released, ...(live ?? [])], pvs },
+        world,
+      )
     : [];
   const tied = new Set(untagged.map(({ snapshot }) => snapshot.id));
   const all = [...snapshots.filter(({ snapshot }) => !tied.has(snapshot.id)), ...untagged];
-  const dumped = dumpedClaimsIn([...objects, ...lastBound(situation, targetTime(world))], given.namespace);
+  const dumped = dumpedClaimsIn([...objects, ...released], given.namespace);
   const holders = await holdersOf(expected, { survey: seen, pvs, dumped, snapshots: all }, world.cloud, situation);
   const known = [...claims, ...dumped, ...seen.volumes.flatMap(({ claim }) => claim ?? [])];
   const members = [...left, ...known.flatMap(({ namespace, name }) => (namespace === given.namespace ? name : []))];

@@ -2,8 +2,7 @@ import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { textAt } from '../../inventory/fields.ts';
-import { operatorOf } from '../../inventory/operators/index.ts';
-import { missingMembersOf } from '../../inventory/operators/members.ts';
+import { lacksMember } from '../../inventory/operators/members.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { claimsOfContents, contentsOf } from '../../inventory/volume-snapshots.ts';
@@ -122,14 +121,7 @@ export function shortAmong(
   claims: readonly string[],
   manifests: readonly KubeObject[],
 ): Short | undefined {
-  const found = manifests.find(
-    (one) =>
-      operatorOf(one) &&
-      (missingMembersOf(one, claims, manifests) > 0 ||
-        operatorOf(one)
-          ?.allClaimsOf?.(one)
-          .some((name) => !claims.includes(name))),
-  );
+  const found = manifests.find((one) => lacksMember(one, claims, manifests));
   return found && { namespace, database: `${found.kind} ${found.metadata.name}` };
 }
 

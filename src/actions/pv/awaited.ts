@@ -1,25 +1,37 @@
 import { servedOf } from '../../inventory/flux.ts';
-import { isReleasedSince } from '../../inventory/lately.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
 import { inUseAt } from '../../inventory/operators/in-use.ts';
-import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { savedAmong } from '../../inventory/saved-volumes.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { namesOfVolume } from '../../inventory/volume-handle.ts';
 import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import type { Situation } from '../../model/action.ts';
-import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
+import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { dumpedMembers } from './dumped-members.ts';
 
-/** Names of the claims of a namespace for which there are volumes, or dumped snapshots. Of a database only those that are of its members. */
+/** Names of the claims of a namespace for which there are volumes, or dumps. Of a database only those that are of its members. */
 export async function awaitedIn(
   namespace: string,
   { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
-  kube: KubeReader,
-  { impactAt }: Pick<Situation, 'impactAt'>,
+  world: ReadWorld,
+  situation: Situation,
 ): Promise<string[]> {
+  const { impactAt, choices = {} } = situation;
+  const kube = world.kube(situation.endpoint);
   const [volumes, owned] = await Promise.all([
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     databases.length === 0 ? [] : kube.facts('v1', 'PersistentVolumeClaim', { namespace }, ownedOf),
   ]);
-  const here = volumes.filter(({ claim }) => claim?.namespace === namespace);
+  // the name of a primary may be that of its volume too
+  const given = new Set(
+    Object.entries(choices).flatMap(([key, volume]) =>
+      databases.some(({ metadata }) => key === `${namespace}/${metadata.name}`) ? [] : volume,
+    ),
+  );
+  const here = volumes
+    .filter(({ claim }) => claim?.namespace === namespace)
+    .filter(
+      (pv) => `${namespace}/${pv.claim?.name ?? ''}` in choices || !namesOfVolume(pv).some((one) => given.has(one)),
+    );
   const passed = new Set(
     databases.flatMap((database) => {
       const own = here.filter(({ claim }) => operatorOf(database)?.marksOf(database, claim?.name ?? '') !== undefined);
@@ -32,38 +44,16 @@ export async function awaitedIn(
       return own.filter((one) => !members.includes(one)).map(({ claim }) => claim?.name);
     }),
   );
-  // A member that only a snapshot tells of may have been the last leader. Where claims name the primary, `askPrimary` asks about it.
+  // A member that only a snapshot or a dump tells of may have been the last leader. Where claims name the primary, `askPrimary` asks about it.
   const elected = databases.filter(
     (one) =>
       !operatorOf(one)?.adoption && !owned.some(({ owners }) => owners.includes(`${one.kind} ${one.metadata.name}`)),
   );
-  const copied = sourcesBefore(objects, namespace, impactAt)
-    .map(({ claim }) => claim)
-    .filter((claim) => elected.some((one) => operatorOf(one)?.marksOf(one, claim)));
+  const copied = [
+    ...sourcesBefore(objects, namespace, impactAt).map(({ claim }) => claim),
+    ...dumpedMembers(namespace, objects, situation, targetTime(world)),
+  ].filter((claim) => elected.some((one) => operatorOf(one)?.marksOf(one, claim)));
   return [...here.flatMap(({ claim }) => claim?.name ?? []), ...copied].filter((name) => !passed.has(name));
-}
-
-/**
- * Names of the claims that dumped or saved volumes have lost in this disaster. A dump without times, beside a member that is Bound, shows a
- * member that was replaced. `now` is in ms since 1970.
- */
-export function releasedIn(
-  namespace: string,
-  { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
-  situation: Pick<Situation, 'impactAt' | 'saved'>,
-  now: number,
-): string[] {
-  const here = objects
-    .flatMap((one) => (one.kind === 'PersistentVolume' ? pvFactsOf(one) : []))
-    .filter(({ claim }) => claim?.namespace === namespace);
-  const databaseOf = ({ claim }: PvFacts) => databases.find((one) => operatorOf(one)?.marksOf(one, claim?.name ?? ''));
-  const living = new Set(here.filter(({ phase }) => phase === 'Bound').map(databaseOf));
-  const isSaved = savedAmong(situation);
-  const when = { now, ...(situation.impactAt !== undefined && { since: situation.impactAt }) };
-  return here
-    .filter((pv) => pv.phase !== 'Bound' && isReleasedSince(pv, when))
-    .filter((pv) => pv.phaseSince !== undefined || isSaved(pv) || !living.has(databaseOf(pv)))
-    .flatMap(({ claim }) => claim?.name ?? []);
 }
 
 /** Names of databases that are there, of operators that take over claims only while their resource is new. */

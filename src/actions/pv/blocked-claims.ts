@@ -73,7 +73,9 @@ function nextLines(first: readonly string[], ofClaims: readonly (readonly string
 
 /** The plan warns of these. Earlier steps make volumes of disks and snapshots, so only a backup of files can still bring such a claim. */
 function goneText(contested: readonly Match[], left: readonly Noted[]): string | undefined {
-  const copied = new Set(left.map((one) => claimIn(one)?.name));
+  const { namespace, dumps } = contested[0]?.claim ?? {};
+  const dumped = [...(dumps?.values() ?? [])].flatMap(({ claim }) => (claim?.namespace === namespace ? claim : []));
+  const copied = new Set([...left.map(claimIn), ...dumped].map((claim) => claim?.name));
   const [first, ...others] = contested
     .filter(({ problems, candidates, live }) => problems[0]?.code === 'no-volume' && candidates.length === 0 && !live)
     .filter(({ claim }) => !copied.has(claim.name) && claim.chosen === undefined && claim.dumpedOn === undefined);

@@ -19,7 +19,7 @@ export interface Adopted {
   readonly adoption: Adoption;
   readonly claims: readonly string[];
   readonly members: readonly string[];
-  /** How many more members its manifest asks for. Any of them may have been the primary. */
+  /** How many more members its manifest asks for, or a dump shows. Any of them may have been the primary. */
   readonly missing: number;
   /** Members without a volume of which there are snapshots. */
   readonly copied: readonly string[];
@@ -41,6 +41,8 @@ interface Known {
   readonly chosen: Readonly<Record<string, string>>;
   /** Names of the claims that have snapshots from before the incident start, by the time of their last one. */
   readonly copied?: ReadonlyMap<string, string>;
+  /** Names of the claims that dumped volumes had. */
+  readonly dumped?: readonly string[];
   readonly impactAt?: string | undefined;
 }
 
@@ -63,16 +65,19 @@ export function adoptedOf(known: Known): Adopted[] {
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
         .toSorted();
       const own = described.filter(({ metadata }) => metadata.name === name);
+      const isAbsent = (one: string): boolean =>
+        isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one);
       const found = {
         name,
         operator,
         adoption,
         claims: claims.map((claim) => claim.name),
         members,
-        missing: Math.max(0, ...own.map((one) => missingMembersOf(one, members))),
-        copied: [...(known.copied?.keys() ?? [])].filter(
-          (one) => isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one),
+        missing: Math.max(
+          known.dumped?.filter(isAbsent).length ?? 0,
+          ...own.map((one) => missingMembersOf(one, members)),
         ),
+        copied: [...(known.copied?.keys() ?? [])].filter(isAbsent),
         by: 'nobody',
       };
       const said = primaryOf(found, known);

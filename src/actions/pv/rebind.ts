@@ -9,7 +9,7 @@ import { survey, type Survey } from '../../inventory/survey.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
-import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
@@ -50,6 +50,7 @@ import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
 import { givenUpText, unheardChoices, unnamedText, wrongChoice } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
+import { dumpedMembers } from './dumped-members.ts';
 import { earlierUsers } from './earlier-users.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { whyRebind, youngText } from './rebind-texts.ts';
@@ -98,7 +99,9 @@ interface Seen {
   /** Of the manifests, those that an operator runs. */
   readonly databases: readonly KubeObject[];
   readonly manifests: readonly KubeObject[];
-  /** Names of those that are there. */
+  /** Names of the claims that dumps tell of, where an operator is told its primary. */
+  readonly dumped: readonly string[];
+  /** Names of the databases that are there. */
   readonly running: readonly string[];
   readonly workloads: Workloads;
   /** By the name of a claim. Absent where only some claims were looked at. */
@@ -159,7 +162,7 @@ export const pvRebind = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
   const { endpoint, cluster } = situation;
   const { claims, databases, objects } = await wantedClaims(given, world, situation, (databases, objects) =>
-    awaitedIn(given.namespace, { databases, objects }, world.kube(endpoint), situation),
+    awaitedIn(given.namespace, { databases, objects }, world, situation),
   );
   const { claims: all, unclear } = await withEarlierVolumes(
     claims,
@@ -194,6 +197,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     all,
     databases,
     manifests: objects,
+    dumped: isAdopted ? dumpedMembers(given.namespace, objects, situation, targetTime(world)) : [],
     running: isAdopted ? await runningIn(given.namespace, world.kube(endpoint)) : [],
     workloads: { ...workloads, refused },
     snapshots: ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids }),
@@ -245,6 +249,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     matches: all,
     chosen: { ...given.choose, ...choicesIn(given.namespace, situation.choices) },
     impactAt: situation.impactAt,
+    dumped: seen.dumped,
     copied: lastCopies(given.namespace, seen, situation.impactAt),
   });
   const late = tooLate(given.namespace, all, adopted, leaves ? [] : seen.running);

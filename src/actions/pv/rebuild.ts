@@ -23,7 +23,7 @@ import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { releasedIn } from './awaited.ts';
+import { dumpedMembers } from './dumped-members.ts';
 import { otherDriverText, otherPolicyText, unclaimedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
@@ -135,9 +135,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     async (databases, objects) => {
       const seen = await survey(world, scope);
-      const released = releasedIn(given.namespace, { databases, objects }, situation, targetTime(world));
+      const members = dumpedMembers(given.namespace, objects, situation, targetTime(world));
       const copied = await copiedClaims(given.namespace, seen, world, situation);
-      return [...released, ...taggedClaims(seen, copied, { databases, objects })];
+      return [...members, ...taggedClaims(seen, copied, { databases, objects })];
     },
     // a volume is reserved for its claim, whoever makes that
     (all) => (isWhole(given) ? claimsBeside(withoutGivenAway(all, situation), given.namespace) : []),

@@ -80,3 +80,9 @@ export function missingMembersOf(
     : (groupsOf?.(database, own, beside) ?? []);
   return groups.reduce((sum, { wanted, members }) => sum + Math.max(0, wanted - members.length), 0);
 }
+
+/** Whether its manifest asks for a member that has none of these claims. False for an object that is no database. */
+export function lacksMember(database: KubeObject, claims: readonly string[], beside: readonly KubeObject[]): boolean {
+  const named = operatorOf(database)?.allClaimsOf?.(database) ?? [];
+  return missingMembersOf(database, claims, beside) > 0 || named.some((name) => !claims.includes(name));
+}
