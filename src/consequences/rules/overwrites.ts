@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, textAt } from '../../inventory/fields.ts';
+import { restoreSourcesIn } from '../../inventory/operators/crunchy.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
@@ -19,13 +20,13 @@ export function mayWriteOver(was: Thing | undefined, is: Thing): boolean {
   return ordersIn(after).some((one) => !orders.includes(one));
 }
 
-/** Crunchy restores in place by `restore.enabled`. CloudNativePG drops a database, a role or a schema that says `ensure: absent`. */
+/** Crunchy restores in place by `restore.enabled`, and from a `dataSource`. CloudNativePG drops a database, a role or a schema that says `ensure: absent`. */
 function ordersIn(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(ordersIn);
   if (!isJsonObject(value)) return [];
   const restore = fieldOf(value, 'restore', 'enabled') === true ? [JSON.stringify(value['restore'])] : [];
   const dropped = value['ensure'] === 'absent' ? [`absent ${JSON.stringify(value['name'] ?? '')}`] : [];
-  return [...restore, ...dropped, ...Object.values(value).flatMap(ordersIn)];
+  return [...restore, ...restoreSourcesIn(value), ...dropped, ...Object.values(value).flatMap(ordersIn)];
 }
 
 /**

@@ -31,9 +31,34 @@ export const crunchy: Operator = {
       ? 'Both are of one member, whose data would not fit together'
       : undefined,
   podOf,
+  byHand,
   placementOf: (cluster, claim) =>
     setOf(cluster, claim) ?? fieldOf(cluster, 'spec', 'backups', 'pgbackrest', 'repoHost'),
 };
+
+/**
+ * The fields of `spec.dataSource` that this spec has, and that order a restore. The operator carries it out whenever the status does not say that
+ * it has, and so for each new resource (`reconcileDataSource`). Percona's operator is a fork with the same fields.
+ */
+export function restoreSourcesIn(spec: unknown): string[] {
+  return ['postgresCluster', 'pgbackrest'].filter((field) => fieldOf(spec, 'dataSource', field) !== undefined);
+}
+
+/** A database that began as a clone often keeps its source in Git. */
+function byHand(cluster: KubeObject, claims: readonly string[]): ReturnType<NonNullable<Operator['byHand']>> {
+  const fields = restoreSourcesIn(cluster['spec'])
+    .map((field) => `spec.dataSource.${field}`)
+    .join(' and ');
+  const data = claims.find((claim) => isData(cluster, claim));
+  if (fields === '' || data === undefined) return undefined;
+  return {
+    because: `it has ${fields}. Its operator would restore that backup again, and may WRITE OVER the data of claim ${data}`,
+    next: [
+      `to keep the data of its claims, take ${fields} out of its manifest, also in Git: --accept-definition --because "…"`,
+      'only if you want the backup instead: copy its disks, create it yourself, and resume',
+    ],
+  };
+}
 
 const MIGRATED = { pgdata: 'pgDataVolume', pgwal: 'pgWALVolume', repository: 'pgBackRestVolume' };
 
