@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
+import { SECOND } from '../inventory/lately.ts';
 import { isProvisioned } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
@@ -25,6 +26,7 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
     withoutPod,
     ageOfOthers,
     byTagsAlone,
+    byHandAlone,
     byNameAlone,
     madeShortlyBefore,
     onSomeNode,
@@ -99,7 +101,7 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
         isOwn && had.length > 0 && had.every(({ isBoundSince, leftAt }) => isBoundSince ?? leftAt !== undefined);
       if (!pv) return [];
       if ((isBack && !at.foreign.has(disk.id)) || earlier.includes(diskOf(pv)))
-        return had.filter((one) => diskOf(one) !== diskOf(pv)).map(leftNote);
+        return had.filter((one) => ![diskOf(pv), at.sources.get(diskOf(pv))?.disk].includes(diskOf(one))).map(leftNote);
       if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, diskOf(pv), at);
       const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
@@ -165,6 +167,21 @@ function byTagsAlone(claims: readonly ClaimFacts[], at: Indexed): string {
   if (first === undefined) return '';
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
   return `; ${first}${more} ${found.length === 1 ? 'was' : 'were'} known by tags that name no cluster: check that the data is yours`;
+}
+
+/** Somebody has made volume and claim between the disaster and the run. No tag and no manifest shows whether they took the right disk. */
+function byHandAlone(claims: readonly ClaimFacts[], at: Indexed): string {
+  const count = claims.filter(({ namespace, name, volumeName = '', createdAt = '', restoredBy }) => {
+    const [key, pv] = [`${namespace}/${name}`, at.pvs.get(volumeName)];
+    const disk = pv && at.disks?.get(diskOf(pv));
+    if (!disk || (disk.madeFor.name ?? restoredBy) !== undefined || at.chosen.has(key) || at.paired.has(key))
+      return false;
+    const isBetween = isSince(pv.createdAt ?? '', at) && Date.parse(createdAt) + SECOND <= Date.parse(at.began ?? '');
+    return isBetween && !isYoung(disk.createTime, at);
+  }).length;
+  return count === 0
+    ? ''
+    : `; ${counted(count, 'claim')} got a disk without tags before this run: nothing shows whose data it has, so check that`;
 }
 
 /** A storage system may restore a backup under the old name. Only a cloud tells that from the old disk. */

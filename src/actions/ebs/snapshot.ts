@@ -123,7 +123,9 @@ async function snapshotsLeft(
 ): Promise<number> {
   const tagged = await snapshotsOfNamespace(namespace, [], world, situation);
   const others = named.length === 0 ? [] : await world.cloud.snapshots({ from: named });
-  return new Set([...tagged.map(({ snapshot }) => snapshot), ...others].map(({ id }) => id)).size;
+  const ids = Object.values(choicesIn(namespace, situation.choices)).filter((one) => one.startsWith('snap-'));
+  const chosen = ids.length === 0 ? [] : await world.cloud.snapshots({ ids });
+  return new Set([...tagged.map(({ snapshot }) => snapshot), ...others, ...chosen].map(({ id }) => id)).size;
 }
 
 async function withNamed(

@@ -7,7 +7,7 @@ import {
   type OwnedSnapshot,
   snapshotsOfNamespace,
 } from '../../inventory/disks.ts';
-import { isChosenFor } from '../../inventory/choices.ts';
+import { choicesIn, isChosenFor } from '../../inventory/choices.ts';
 import { operatorWarning } from '../../inventory/deployed.ts';
 import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
 import { pvFactsOf, type PvFacts } from '../../inventory/persistent-volume.ts';
@@ -215,7 +215,7 @@ function nameOf(pv: KubeObject): string {
 function plan(
   given: Input,
   { volumes, leaving, gone, missing, again, loose, dumped, snapshots, meant }: Seen,
-  { endpoint }: Situation,
+  { endpoint, choices }: Situation,
 ): Planned {
   const evidence = [evidenceOf('Volumes in scope', inventoryOf({ volumes, claims: [], attachments: [], nodes: [] }))];
   if (missing.length > 0)
@@ -236,7 +236,9 @@ function plan(
       effect: 'satisfied',
       because: `${loose} EC2 volumes were made for claims of ${scopeOf(given)}; no PersistentVolume uses them, and none can delete them`,
     };
-  if (volumes.length === 0 && given.ifAny === true)
+  // later steps make the volume of a disk or snapshot that a person has named
+  const isNamed = Object.values(choicesIn(given.namespace ?? '', choices)).some((one) => /^(?:vol|snap)-/.test(one));
+  if (volumes.length === 0 && (given.ifAny === true || (isNamed && snapshots.length + dumped === 0)))
     return { effect: 'satisfied', because: `${scopeOf(given)} matches no PersistentVolume` };
   if (dumped > 0)
     return {
