@@ -22,7 +22,13 @@ export function blockedByEmptyDatabase(
   for (const database of databases) {
     const { adoption, turnOf, marksOf, allClaimsOf, groupsOf } = operatorOf(database) ?? {};
     const object = `${namespace}/${database.metadata.name}`;
-    const guard: Guard = { name: 'no-volume', object, evidence: digestOf(database.kind), overridable: true };
+    const guard: Guard = {
+      name: 'no-volume',
+      object,
+      evidence: digestOf(database.kind),
+      overridable: true,
+      means: 'To go on without its old volumes',
+    };
     const own = all.flatMap(({ name }) => (marksOf?.(database, name) ? name : []));
     // a volume with backups or with the log is not the database
     const hasData = own.some((name) => !turnOf || turnOf(database, name) !== undefined);
@@ -39,6 +45,11 @@ export function blockedByEmptyDatabase(
         'see all disks that the target shows: drctl volumes',
         'if the database or its members had other names, give them back in its manifest: --accept-definition --because "…"',
         `if one has its data, name it and the claim of its member: --choose ${namespace}/CLAIM=VOLUME`,
+        ...(own.length > 0 && operatorOf(database)?.mayArchive?.(database)
+          ? [
+              `if ${own.join(' or ')} has its backups, its operator can restore from them. drctl does not: set that up in its manifest, by the docs of the operator, before you go on`,
+            ]
+          : []),
       ],
       guards: [guard],
     };

@@ -8,6 +8,7 @@ import { LEFT_OUT, siblingsOf } from '../../inventory/operators/members.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
+import { STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { conflictsIn, factsOf, olderPair } from './age-conflicts.ts';
@@ -40,7 +41,7 @@ export interface AgeVerdict {
  */
 export function mixedAges(namespace: string, seen: Seen, situation: Situation): AgeVerdict {
   const warnings: string[] = [];
-  const lives = diskLives(seen.copies, seen.survey.cloud?.volumes ?? [], situation.impactAt);
+  const lives = diskLives(withoutCrossed(seen), seen.survey.cloud?.volumes ?? [], situation.impactAt);
   const known = seen.origins && { ...seen.origins, lives, volumes: seen.survey.volumes, impactAt: situation.impactAt };
   const members = seen.matches.filter(({ live }) => live?.labels[LEFT_OUT] !== 'true');
   const ages = known ? members.flatMap((one) => dataAgeOf(one, known) ?? []) : [];
@@ -59,9 +60,19 @@ export function mixedAges(namespace: string, seen: Seen, situation: Situation): 
       const evidence = [{ title: `The data of ${guard.object}`, columns: ['claim', 'age'], rows }];
       return { warnings, blocked: { effect: 'blocked', because, next, evidence, guards: [guard], lasting: true } };
     }
-    warnings.push(...(conflicts.length > 0 ? [because] : databaseWarning(database, own, here)));
+    // the last screen repeats this, and kube/apply lets a person leave a member out in between
+    const unless = operatorOf(database)?.groupsOf ? '. A member that you leave out does no such harm' : '';
+    warnings.push(...(conflicts.length > 0 ? [`${because}${unless}`] : databaseWarning(database, own, here)));
   }
   return { warnings: [...new Set([...warnings, ...setWarnings(here, ages)])] };
+}
+
+/** A snapshot of drctl's names the claim that had its disk during the recovery. Where that was a mistake, it tells nothing of the time before. */
+function withoutCrossed({ copies, matches }: Seen): CloudSnapshot[] {
+  const users = new Map(matches.map(({ claim, own }) => [own?.cloud?.id, claim.name]));
+  return copies.filter(
+    ({ tags, volumeId, madeFor: { name } }) => tags[STEP_TAG] === undefined || (users.get(volumeId) ?? name) === name,
+  );
 }
 
 /** The operator has taken its primary, or this step has bound the claims, and so somebody was asked before. */

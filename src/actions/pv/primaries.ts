@@ -23,6 +23,8 @@ export interface Adopted {
   readonly missing: number;
   /** Members without a volume of which there are snapshots. */
   readonly copied: readonly string[];
+  /** Members without a volume that a dump has. */
+  readonly dumped: readonly string[];
   /** Of several members. Absent: nobody knows it. */
   readonly primary?: string;
   /** One that is called the primary, and is none of the members: no volume of it was found. */
@@ -67,16 +69,15 @@ export function adoptedOf(known: Known): Adopted[] {
       const own = described.filter(({ metadata }) => metadata.name === name);
       const isAbsent = (one: string): boolean =>
         isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one);
+      const dumped = known.dumped?.filter(isAbsent) ?? [];
       const found = {
+        dumped,
         name,
         operator,
         adoption,
         claims: claims.map((claim) => claim.name),
         members,
-        missing: Math.max(
-          known.dumped?.filter(isAbsent).length ?? 0,
-          ...own.map((one) => missingMembersOf(one, members)),
-        ),
+        missing: Math.max(dumped.length, ...own.map((one) => missingMembersOf(one, members))),
         copied: [...(known.copied?.keys() ?? [])].filter(isAbsent),
         by: 'nobody',
       };

@@ -1,6 +1,7 @@
 import { isOfOldVolume } from '../../inventory/copies.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { Evidence } from '../../model/question.ts';
@@ -62,6 +63,7 @@ export function askPrimary(
     );
   if (!unclear) return undefined;
   const { name, claims, adoption } = unclear;
+  const { because, next } = questionOf(namespace, unclear, copies, impactAt);
   const rows = matches
     .filter(({ claim }) => claims.includes(claim.name))
     .map(({ claim, own }) => [
@@ -73,7 +75,8 @@ export function askPrimary(
     ]);
   return {
     effect: 'blocked',
-    ...questionOf(namespace, unclear, copies, impactAt),
+    because,
+    next: [...dumpedLines(namespace, unclear, matches), ...next],
     lasting: true,
     evidence: [
       {
@@ -83,6 +86,16 @@ export function askPrimary(
       },
     ],
   };
+}
+
+/** The snapshots of such a member may have no tags. The id of its disk finds them. */
+function dumpedLines(namespace: string, { dumped }: Adopted, [first]: readonly Match[]): string[] {
+  return [...(first?.claim.dumps?.values() ?? [])].flatMap(({ claim, handle }) => {
+    const id = ec2VolumeIdOf(handle);
+    return claim?.namespace === namespace && dumped.includes(claim.name) && id !== undefined
+      ? `a dump also has member ${claim.name}, on ${id}. See its snapshots: aws ec2 describe-snapshots --filters Name=volume-id,Values=${id}`
+      : [];
+  });
 }
 
 /**

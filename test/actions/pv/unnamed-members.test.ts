@@ -71,7 +71,7 @@ const CRUNCHY = make('postgres-operator.crunchydata.com/v1beta1 PostgresCluster 
 
 describe.each([
   { database: SINGLE, stale: 'db-1', last: 'db-2', phase: 'Bound', says: 'was its primary?' },
-  { database: SINGLE, stale: 'db-1', last: 'db-2', phase: 'Released', says: 'was its primary?' },
+  { database: SINGLE, stale: 'db-1', last: 'db-2', phase: 'Released', says: 'a dump also has member db-2, on vol-2' },
   { database: CRUNCHY, stale: 'db-a-aaaa-pgdata', last: 'db-a-bbbb-pgdata', phase: 'Released', says: 'bbbb' },
 ])('$last is $phase in a dump, and only the disk of $stale is left', ({ database, stale, last, phase, says }) => {
   const files = filesOf(database, member(2, { claim: `shop/${last}`, phase })).slice(1);
