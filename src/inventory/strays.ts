@@ -115,6 +115,6 @@ export function withOwners(pvs: readonly PvFacts[], strays: readonly Stray[]): P
   const claims = new Map(strays.flatMap(({ pv, claim }) => (pv ? [[pv.name, claim] as const] : [])));
   return pvs.map((pv) => {
     const claim = claims.get(pv.name);
-    return claim ? { ...pv, claim } : pv;
+    return claim ? { ...pv, claim, isFreed: true } : pv;
   });
 }

@@ -355,9 +355,9 @@ function stillReserved(claims: readonly ClaimFacts[], { namespace, pvs }: Indexe
   const bound = new Set(claims.flatMap(({ name, phase }) => (phase === 'Bound' ? name : [])));
   return [...pvs.values()]
     .filter(({ phase, claim }) => phase === 'Available' && claim?.namespace === namespace && bound.has(claim.name))
-    .map(({ name, claim, policy }) => ({
+    .map(({ name, claim, policy, isFreed }) => ({
       state: 'bad',
-      text: `${name} is still reserved for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. If that claim is made again, it writes to this one. Delete the PersistentVolume; its disk stays: ${policy === 'Retain' ? '' : `${retainLine(name)} && `}kubectl delete pv ${name}`,
+      text: `${name} is ${isFreed ? 'free, and was made' : 'still reserved'} for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. ${isFreed ? 'Any new claim may take this one, and write to it' : 'If that claim is made again, it writes to this one'}. Delete the PersistentVolume; its disk stays: ${policy === 'Retain' ? '' : `${retainLine(name)} && `}kubectl delete pv ${name}`,
       look: `kubectl describe pv ${name}`,
     }));
 }
