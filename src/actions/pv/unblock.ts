@@ -86,11 +86,14 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     // a disk that a restore has made has no snapshot of its own
     const look = [snapshotsLine([own?.pv.handle ?? 'vol-…']), snapshotsOf(claim.namespace)];
     const name = own?.pv.name ?? 'NAME';
-    const save = `only its PersistentVolume tells its filesystem, and the id of its disk. Save it in the folder of the manifests, and later resume with --accept-definition and --because: ${saveLine(name)}`;
-    if (!live || live.terminating) return [...look, save, `if the disk is gone for good: ${drop}`];
+    const save = [
+      `only its PersistentVolume tells its filesystem, and the id of its disk. Save it: ${saveLine(name)}`,
+      `move ${name}.yaml into the folder of the manifests, or its class decides the filesystem. Later resume with --accept-definition and --because`,
+    ];
+    if (!live || live.terminating) return [...look, ...save, `if the disk is gone for good: ${drop}`];
     return [
       ...look,
-      save,
+      ...save,
       ...stopLines(match).map((line, at) => (at === 0 ? `if the disk is gone for good: ${line}` : line)),
       `then delete the claim: kubectl delete pvc -n ${claim.namespace} ${claim.name}`,
       `then its PersistentVolume; drctl looks for snapshots when you resume: ${drop}`,
