@@ -36,6 +36,7 @@ import {
   perhapsMoved,
   snapshotTable,
 } from './choose-snapshot.ts';
+import { besideChosen } from './chosen-snapshots.ts';
 import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
@@ -77,6 +78,8 @@ interface Seen extends OthersSeen {
   /** Of the namespace, and of no claim that anybody knows. */
   readonly orphans: readonly Orphan[];
   readonly short: Short | undefined;
+  /** As `besideChosen` gives them. */
+  readonly newer: readonly string[];
   /** The manifests of the namespace, then its workloads. */
   readonly objects: readonly KubeObject[];
   readonly classes: readonly ClassFacts[];
@@ -162,7 +165,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
       ? await Promise.all([workloadsIn(given.namespace, kube), classesIn(objects, kube)])
       : [[], []];
   const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
-  const found = { ...others, snapshots: all, moved, holders, copies, orphans, short };
+  const newer = seen.cloud ? await besideChosen(claims, world.cloud) : [];
+  const found = { ...others, newer, snapshots: all, moved, holders, copies, orphans, short };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
@@ -276,7 +280,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     ifNo: `To take another snapshot: drctl resume --choose ${namespace}/CLAIM=SNAPSHOT`,
     // a small screen leaves out `because`, and never this
     mind: [
-      ...archiveText(claims, seen.objects),
+      ...seen.newer.concat(archiveText(claims, seen.objects)),
       ...lateText(snapshots, situation),
       ...olderText(snapshots, seen.snapshots),
       ...expiryText(snapshots),
@@ -332,6 +336,7 @@ function lookThrough(seen: Seen, situation: Situation) {
   const ofOthers = askAboutSource(others, situation);
   const texts = [
     ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])]),
+    ...seen.newer,
     ...archiveText(restored, seen.objects),
     ...passedOverTexts(others, situation),
     ...olderText(used, seen.snapshots),

@@ -61,7 +61,8 @@ export function mixedAges(namespace: string, seen: Seen, situation: Situation): 
       return { warnings, blocked: { effect: 'blocked', because, next, evidence, guards: [guard], lasting: true } };
     }
     // the last screen repeats this, and kube/apply lets a person leave a member out in between
-    const unless = operatorOf(database)?.groupsOf ? '. A member that you leave out does no such harm' : '';
+    const { groupsOf, turnOf } = operatorOf(database) ?? {};
+    const unless = groupsOf && turnOf ? '. A member that you leave out does no such harm' : '';
     warnings.push(...(conflicts.length > 0 ? [`${because}${unless}`] : databaseWarning(database, own, here)));
   }
   return { warnings: [...new Set([...warnings, ...setWarnings(here, ages)])] };

@@ -77,7 +77,12 @@ export function askPrimary(
     effect: 'blocked',
     because,
     next: [...dumpedLines(namespace, unclear, matches), ...next],
-    lasting: true,
+    // An earlier step may bring a missing member back. Asked before that, a person would name another primary.
+    ...(unclear.absent === undefined && unclear.missing === 0
+      ? { lasting: true as const }
+      : {
+          mind: `A member of database ${namespace}/${name} has no PersistentVolume yet. The run may ask which member was its primary`,
+        }),
     evidence: [
       {
         title: `Members of ${namespace}/${name}. No volume tells which one was the primary`,

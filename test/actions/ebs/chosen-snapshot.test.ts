@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { pvRetain } from '../../../src/actions/pv/retain.ts';
-import { ec2Snapshot } from '../../inventory/objects.ts';
+import { ec2Snapshot, ec2Volume, nodeObject } from '../../inventory/objects.ts';
 import { planIn } from '../planning.ts';
 
 it.each([
@@ -13,4 +14,20 @@ it.each([
     expect((await planIn(action, { namespace: 'shop' }, still, { choices: { [claim]: 'snap-1' } })).effect).toBe(
       effect,
     );
+});
+
+const takenAt = (id: string, hour: number) =>
+  ec2Snapshot(id, 'vol-0', { tags: {}, startTime: `2026-11-20T0${hour}:00:00Z` });
+
+it.each([
+  ['vol-0, which is still there', [ec2Volume('vol-0', { tags: {} })], []],
+  ['snap-2 is a later snapshot', [], [takenAt('snap-2', 2)]],
+])('before and after it restores a chosen snapshot, drctl says: %s', async (text, volumes, later) => {
+  const still = { objects: [nodeObject()], volumes, snapshots: [takenAt('snap-1', 1), ...later] };
+  const given = { namespace: 'shop', claims: ['files'], choose: { files: 'snap-1' } };
+  const said = expect.stringContaining(text) as string;
+  expect(await planIn(ebsRestore, given, still, { impactAt: '2026-11-20T10:00:00Z' })).toMatchObject({
+    mind: said,
+    lost: said,
+  });
 });

@@ -50,6 +50,12 @@ describe('a primary that is named when the database runs', () => {
 });
 
 describe('a primary without a volume', () => {
+  it('does not stop the run before the steps that may bring it back', async () => {
+    const planned = await plan('db-1', { objects: [pvObject(volumeOf('db-2'))] });
+    expect(blockedBecause(planned)).toContain('db-1 was the primary');
+    expect(planned).not.toHaveProperty('lasting');
+  });
+
   it('is offered its snapshots, with a warning at one that may be of an empty disk', async () => {
     const { tags } = ec2VolumeFor('vol-3', 'db-3');
     const snapshots = [

@@ -1,0 +1,24 @@
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { isThere } from '../../inventory/disks.ts';
+import type { CloudReader } from '../../ports/disks.ts';
+import { newestOfEach } from './choose-snapshot.ts';
+
+/**
+ * Where newer data may be than in the snapshots that a person has chosen: on the disk of one, or in a later snapshot of that. Without tags,
+ * nothing else leads there. Sentences without a last full stop.
+ */
+export async function besideChosen(claims: readonly ExpectedClaim[], cloud: CloudReader): Promise<string[]> {
+  const ids = claims.flatMap(({ chosen }) => (chosen?.startsWith('snap-') ? chosen : []));
+  const found = ids.length === 0 ? [] : await cloud.snapshots({ ids });
+  const chosen = found.filter(({ madeFor, isCopied }) => madeFor.name === undefined && !isCopied);
+  if (chosen.length === 0) return [];
+  const sources = chosen.map(({ volumeId }) => volumeId);
+  const [disks, all] = await Promise.all([cloud.volumes({ ids: sources }), cloud.snapshots({ from: sources })]);
+  const newest = newestOfEach(all.filter(({ state }) => state === 'completed'));
+  return chosen.flatMap(({ id, volumeId, startTime }) => {
+    if (disks.some((one) => one.id === volumeId && isThere(one)))
+      return `The chosen ${id} was taken of ${volumeId}, which is still there, and may have the newer data`;
+    const later = newest.find((one) => one.volumeId === volumeId && one.startTime > startTime);
+    return later ? `${later.id} is a later snapshot of the same disk as the chosen ${id}` : [];
+  });
+}
