@@ -28,7 +28,7 @@ export class Run extends BaseCommand {
       summary: 'A plan written by `plan --out`: what the first question is about',
       helpValue: 'FILE',
     }),
-    until: Flags.string({ summary: 'Pause after this phase, also if you resume the run before', helpValue: 'PHASE' }),
+    until: Flags.string({ summary: 'Pause after this phase. This still holds after a resume', helpValue: 'PHASE' }),
     alongside: Flags.string({
       summary: 'Run beside this unfinished run; each starts again only what it stopped itself (with --because)',
       helpValue: 'RUN',

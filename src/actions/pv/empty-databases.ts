@@ -27,7 +27,7 @@ export function blockedByEmptyDatabase(
       object,
       evidence: digestOf(database.kind),
       overridable: true,
-      means: 'To go on without its old volumes',
+      means: 'To go on without the data that was not found',
     };
     const own = all.flatMap(({ name }) => (marksOf?.(database, name) ? name : []));
     // a volume with backups or with the log is not the database

@@ -112,7 +112,7 @@ function toldByWord(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   );
 }
 
-/** So may a label on an object that it owns: that of ScyllaDB deletes the claim of a member whose Service has `scylla/replace`. */
+/** A label may be an order to the operator that owns the object. ScyllaDB deletes the claim of a member whose Service has `scylla/replace`. */
 function toldByLabel(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   const { labels = {}, ownerReferences = [], namespace } = was.object.metadata;
   const domains = labelsIn(is.object).flatMap(([key, value]) => (labels[key] === value ? [] : domainOf(key)));
