@@ -200,7 +200,9 @@ function whyNotPools(
     const { name, annotations = {} } = pool.metadata;
     const [ids, said] = [had.get(name) ?? [], annotations[NEXT_IDS]?.replaceAll(' ', '')];
     const isRight =
-      said === undefined ? pools.length === 1 && ids.every((id, at) => id === at) : said === `[${ids.join(',')}]`;
+      said === undefined
+        ? pools.length === 1 && ids.every((id, at) => id === at)
+        : firstIds(said, ids.length).join() === ids.join();
     return ids.length === 0 || isRight
       ? []
       : [
@@ -215,6 +217,19 @@ function whyNotPools(
     because: OTHER_IDS,
     next: [...next, 'create the pools yourself, and resume'],
   });
+}
+
+/** The first `count` ids of an annotation such as `[3,10-19]`, the lowest first. */
+function firstIds(annotation: string, count: number): number[] {
+  if (!/^\[\d+(?:-\d+)?(?:,\d+(?:-\d+)?)*\]$/.test(annotation)) return [];
+  const ids = annotation
+    .slice(1, -1)
+    .split(',')
+    .flatMap((range) => {
+      const [from = 0, to = from] = range.split('-').map(Number);
+      return Array.from({ length: Math.min(to - from + 1, count) }, (_, at) => from + at);
+    });
+  return ids.slice(0, count).toSorted((a, b) => a - b);
 }
 
 const OTHER_IDS = 'Strimzi may give its nodes other ids than its old volumes have';
@@ -254,8 +269,9 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   const { name, namespace = '' } = kafka.metadata;
   const kubectl = (...words: readonly string[]): string => commandLine(['kubectl', '-n', namespace, ...words]);
   const hasZooKeeper = fieldOf(kafka, 'spec', 'zookeeper') !== undefined;
+  // the disks of ZooKeeper may be left from before a migration to KRaft
   const pools = nodeIdsOf(name, withoutNeighbours(kafka, claims, beside)).filter(
-    ([pool]) => !hasZooKeeper || pool !== 'zookeeper',
+    ([pool]) => pool !== 'zookeeper' || poolsOf(kafka, beside).some(({ metadata }) => metadata.name === pool),
   );
   const isInOrder =
     brokerClaims(kafka, beside).length > 0 ||

@@ -24,6 +24,7 @@ it.each([
   ['next-node-ids: "[3,4]"', pool(2), claims(3, 4)],
   ['next-node-ids: "[0]"', pool(1, 'broker', { 'strimzi.io/next-node-ids': '[100-199]' }), claims(0)],
   ['has nodes 3, 4, and its claims are of 0, 3', { ...pool(2), status: { nodeIds: [3, 4] } }, claims(0, 3)],
+  ['next-node-ids: "[3,5]"', pool(2, 'broker', { 'strimzi.io/next-node-ids': '[3-5]' }), claims(3, 5)],
   ['does not have a place', pool(1), claims(0, 1)],
   ['brokers may then DELETE', pool(1, 'controller'), []],
   ['pv-0 waits for it', pool(1), [pvObject({ claim: 'shop/data-db-b-0' })]],
@@ -33,6 +34,8 @@ it.each([
 
 it.each([
   ['names its ids', pool(2, 'broker', { 'strimzi.io/next-node-ids': '[3, 4]' }), claims(3, 4)],
+  ['names a range', pool(2, 'broker', { 'strimzi.io/next-node-ids': '[3-4]' }), claims(3, 4)],
+  ['names a longer range', pool(2, 'broker', { 'strimzi.io/next-node-ids': '[7, 100-199]' }), claims(7, 100)],
   ['had the lowest ids', pool(2), claims(0, 1)],
   ['never had data', pool(2), [pvObject({ claim: 'shop/data-db-earlier-5' })]],
 ])('a new pool is made if it %s', async (_, manifest, objects) => {
