@@ -1,5 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere } from '../../inventory/disks.ts';
+import type { Planned } from '../../model/action.ts';
 import type { CloudReader } from '../../ports/disks.ts';
 import { newestOfEach } from './choose-snapshot.ts';
 
@@ -21,4 +22,19 @@ export async function besideChosen(claims: readonly ExpectedClaim[], cloud: Clou
     const later = newest.find((one) => one.volumeId === volumeId && one.startTime > startTime);
     return later ? `${later.id} is a later snapshot of the same disk as the chosen ${id}` : [];
   });
+}
+
+/** An id that was pasted twice would give one claim the data of another. */
+export function chosenTwice(claims: readonly ExpectedClaim[]): Planned | undefined {
+  const bySnapshot = Map.groupBy(claims, ({ chosen }) => chosen ?? '');
+  const [id, same] = [...bySnapshot].find(([chosen, all]) => chosen.startsWith('snap-') && all.length > 1) ?? [];
+  if (id === undefined || !same) return undefined;
+  return {
+    effect: 'blocked',
+    because: `${id} is chosen for ${same.map(({ name }) => name).join(' and ')}. A snapshot has the data of one claim`,
+    next: same.map(
+      ({ namespace, name }) => `if it is not of ${name}, name another one: --choose ${namespace}/${name}=SNAPSHOT`,
+    ),
+    lasting: true,
+  };
 }

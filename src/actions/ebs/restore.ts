@@ -36,7 +36,7 @@ import {
   perhapsMoved,
   snapshotTable,
 } from './choose-snapshot.ts';
-import { besideChosen } from './chosen-snapshots.ts';
+import { besideChosen, chosenTwice } from './chosen-snapshots.ts';
 import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
@@ -63,6 +63,7 @@ import {
 import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { archiveText, expiryText, lateText, membersText, olderText, sinceText, unsaidText } from './snapshot-notes.ts';
+import { type Vanished, vanishedIn, vanishedText } from './vanished-snapshots.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
 interface Seen extends OthersSeen {
@@ -80,6 +81,7 @@ interface Seen extends OthersSeen {
   readonly short: Short | undefined;
   /** As `besideChosen` gives them. */
   readonly newer: readonly string[];
+  readonly vanished: readonly Vanished[];
   /** The manifests of the namespace, then its workloads. */
   readonly objects: readonly KubeObject[];
   readonly classes: readonly ClassFacts[];
@@ -103,7 +105,9 @@ export const ebsRestore = defineAction<ReadWorld, Wanted, Seen>({
   manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan: (given, seen, situation) =>
-    blockedByUnread(given.namespace, seen.unsure, situation) ?? plan(given, seen, situation),
+    chosenTwice(seen.expected) ??
+    blockedByUnread(given.namespace, seen.unsure, situation) ??
+    plan(given, seen, situation),
 });
 
 async function observe(given: Wanted, world: ReadWorld, situation: Situation, only?: readonly string[]): Promise<Seen> {
@@ -166,7 +170,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
       : [[], []];
   const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
   const newer = seen.cloud ? await besideChosen(claims, world.cloud) : [];
-  const found = { ...others, newer, snapshots: all, moved, holders, copies, orphans, short };
+  const vanished = all[0] ? await vanishedIn(given.namespace, [...objects, ...(live ?? [])], world.cloud) : [];
+  const found = { ...others, newer, vanished, snapshots: all, moved, holders, copies, orphans, short };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
@@ -281,7 +286,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     // a small screen leaves out `because`, and never this
     mind: [
       ...seen.newer.concat(archiveText(claims, seen.objects)),
-      ...lateText(snapshots, situation),
+      ...lateText(snapshots, situation).concat(vanishedText(snapshots, seen.vanished)),
       ...olderText(snapshots, seen.snapshots),
       ...expiryText(snapshots),
       ...membersText(claims, seen.objects),
@@ -335,8 +340,9 @@ function lookThrough(seen: Seen, situation: Situation) {
   const restored = [...used.flatMap((one) => claimIn(one)?.name ?? []), ...others.map(({ claim }) => claim.name)];
   const ofOthers = askAboutSource(others, situation);
   const texts = [
-    ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])]),
+    ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])], seen.newer.length > 0),
     ...seen.newer,
+    ...vanishedText(used, seen.vanished),
     ...archiveText(restored, seen.objects),
     ...passedOverTexts(others, situation),
     ...olderText(used, seen.snapshots),

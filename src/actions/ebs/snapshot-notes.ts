@@ -43,15 +43,15 @@ export function unsaidText(used: readonly CloudSnapshot[]): string[] {
   ];
 }
 
-/** What is lost with these snapshots. Of a copy, EC2 tells only when it was copied. */
-export function sinceText(used: readonly CloudSnapshot[]): string[] {
+/** What is lost with these snapshots. Of a copy, EC2 tells only when it was copied. `mayBeLeft`: another disk or snapshot may still have it. */
+export function sinceText(used: readonly CloudSnapshot[], mayBeLeft = false): string[] {
   const [oldest] = used.map(({ startTime }) => startTime).toSorted();
   if (oldest === undefined) return [];
   const what = used.length === 1 ? '1 claim after its snapshot' : `${used.length} claims after their snapshots`;
   const copy = used.find(({ isCopied }) => isCopied);
   const time = `${oldest.slice(0, 16)}Z`;
   const when = copy ? `no later than ${time}. ${copy.id} is a copy, and its data may be much older` : `at ${time}`;
-  return [`What was written to ${what} is lost; the oldest was taken ${when}`];
+  return [`What was written to ${what} is ${mayBeLeft ? 'not restored' : 'lost'}; the oldest was taken ${when}`];
 }
 
 function databasesOf(claims: readonly string[], objects: readonly KubeObject[]): KubeObject[] {

@@ -31,3 +31,33 @@ it.each([
     lost: said,
   });
 });
+
+const TOLD = { impactAt: '2026-11-20T10:00:00Z' };
+
+it('one snapshot that is chosen for two claims stops the step', async () => {
+  const given = { namespace: 'shop', claims: ['a', 'b'], choose: { a: 'snap-1', b: 'snap-1' } };
+  const planned = await planIn(ebsRestore, given, { objects: [nodeObject()], snapshots: [takenAt('snap-1', 1)] }, TOLD);
+  expect(planned.effect).toBe('blocked');
+  expect(planned.because).toContain('snap-1 is chosen for a and b');
+});
+
+it.each([
+  ['2026-11-20T05:00:00Z', true],
+  ['2026-11-19T05:00:00Z', false],
+])('a VolumeSnapshot of %s whose snapshot is gone is named: %s', async (creationTimestamp, isNamed) => {
+  const [apiVersion, metadata] = ['snapshot.storage.k8s.io/v1', { namespace: 'shop', name: 'night' }];
+  const objects = [
+    nodeObject(),
+    { apiVersion, kind: 'VolumeSnapshot', metadata, spec: { source: { persistentVolumeClaimName: 'files' } } },
+    {
+      apiVersion,
+      kind: 'VolumeSnapshotContent',
+      metadata: { name: 'content', creationTimestamp },
+      spec: { volumeSnapshotRef: metadata },
+      status: { snapshotHandle: 'snap-9' },
+    },
+  ];
+  const given = { namespace: 'shop', claims: ['files'], choose: { files: 'snap-1' } };
+  const planned = await planIn(ebsRestore, given, { objects, snapshots: [takenAt('snap-1', 1)] }, TOLD);
+  expect(JSON.stringify(planned).includes('names snap-9')).toBe(isNamed);
+});
