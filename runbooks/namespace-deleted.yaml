@@ -101,8 +101,8 @@ phases:
         verify:
           - object: { apiVersion: v1, kind: PersistentVolumeClaim, namespace: '${{ params.namespace }}' }
             over: items
-            # With no item all claims are judged. One that names no volume may wait for its first pod: the last look judges it.
-            expect: self.status.phase == "Bound" || !has(self.spec.volumeName)
+            # With no item all claims are judged. The last look judges a Lost one that no manifest has, and one that waits for its first pod.
+            expect: self.status.phase in ["Bound", "Lost"] || !has(self.spec.volumeName)
             within: 2m
   - id: data
     title: Start the services that keep data

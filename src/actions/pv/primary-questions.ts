@@ -179,7 +179,7 @@ function questionOf(
   const database = `${namespace}/${name}`;
   if (absent === undefined && missing > 0)
     return {
-      because: `which member of database ${database} was its primary? drctl has found the volumes of only ${members.length} of its ${members.length + missing} members. A missing one may have newer data`,
+      because: `which member of database ${database} was its primary? drctl has found the volumes of only ${members.length} of the ${members.length + missing} members that it may have had. A missing one may have newer data`,
       next: [
         `look for the others: drctl volumes --namespace ${namespace}`,
         ...copied

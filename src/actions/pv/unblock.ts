@@ -213,11 +213,17 @@ function freeLines({ claim, free }: Match): string[] {
 }
 
 /** Another PersistentVolume lies over the disk of a claim. One that is for no claim can serve as it is. */
-export function overLines({ name, claim: user }: PvFacts, { claim }: Pick<Match, 'claim'>): string[] {
+export function overLines({ name, phase, claim: user }: PvFacts, { claim }: Pick<Match, 'claim'>): string[] {
   if (!user) return [`${name} is for no claim. To use it: --choose ${claim.namespace}/${claim.name}=${name}`];
+  // a claim of that name may be on another volume by now
+  if (phase !== 'Bound')
+    return [
+      `no claim is bound to ${name}. If ${user.namespace}/${user.name} is not to have this disk, free it; the disk stays: ${retainLine(name)} && kubectl delete pv ${name}`,
+    ];
   return [
     `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', user.namespace, user.name])}`,
-    `once nothing does: give ${name} policy Retain, delete its claim and then its object; the disk stays`,
+    `if that claim is not to have this disk, first keep all disks of ${user.namespace}: ${retainAllLine(user.namespace)}`,
+    `then stop its pods, and free the disk, which stays: ${retainLine(name)} && kubectl -n ${user.namespace} delete pvc ${user.name} && kubectl delete pv ${name}`,
   ];
 }
 

@@ -387,7 +387,7 @@ it('a primary that is named after the claims were made is not passed by', async 
 
 describe.each([[['orders-2']], [['orders-2', 'orders-3']]])('of three members only %j have a volume', (found) => {
   it('pv/rebind says so, and asks for the primary', async () => {
-    expect(blockedBecause(await plan(CLUSTER, found))).toContain(`only ${found.length} of its 3 members`);
+    expect(blockedBecause(await plan(CLUSTER, found))).toContain(`only ${found.length} of the 3 members`);
   });
 
   it.each([
