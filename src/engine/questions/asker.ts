@@ -88,6 +88,11 @@ export class Asker {
     return false;
   }
 
+  /** Whether a flag or a scenario would answer it, so that no person reads it. */
+  isConsented(ask: Ask): boolean {
+    return this.#with.standing(questionOf(ask, this.#with)) !== undefined;
+  }
+
   /** A question that a flag has answered already: both stand in the journal, and nobody is asked. */
   async answered(ask: Ask, answer: Answer): Promise<void> {
     const question = questionOf(ask, this.#with);

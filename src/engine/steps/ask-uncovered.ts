@@ -146,14 +146,15 @@ function regressedText(planned: PlannedStep, because: string | undefined): strin
 
 function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | undefined, wasShown: boolean): string {
   if (verdict.covered) return planned.title;
-  if (verdict.why === 'moved' && !wasShown)
-    return `${planned.title}? The plan that you approved did not show this: ${counted(verdict.changes.length, 'change')}`;
-  return verdict.why === 'riskier'
-    ? `${planned.title}? ${chosen ? `User ${chosen.answered.answer.by} chose "${chosen.answered.answer.value}": ${chosen.means}` : 'Only now is it known what that changes'}`
-    : `${planned.title}? It has changed since you first approved it. New or different: ${verdict.changes.length} of its ${counted(changesOf(planned).length, 'change')}. ${deedsOf(
-        verdict.changes,
-      )
-        .slice(0, 2)
-        .map(({ text }) => text)
-        .join('. ')}`;
+  if (verdict.why === 'moved') return `${planned.title}? ${differenceText(planned, verdict.changes, wasShown)}`;
+  return `${planned.title}? ${chosen ? `User ${chosen.answered.answer.by} chose "${chosen.answered.answer.value}": ${chosen.means}` : 'Only now is it known what that changes'}`;
+}
+
+/** Tells of the Changes that nobody has approved, without a last full stop. `wasShown`: an approved plan had other Changes of this step. */
+export function differenceText(planned: PlannedStep, changes: readonly Change[], wasShown: boolean): string {
+  if (!wasShown) return `The plan that you approved did not show this: ${counted(changes.length, 'change')}`;
+  const deeds = deedsOf(changes)
+    .slice(0, 2)
+    .map(({ text }) => text);
+  return `This step has changed since you first approved it. New or different: ${changes.length} of its ${counted(changesOf(planned).length, 'change')}. ${deeds.join('. ')}`;
 }

@@ -1,3 +1,4 @@
+import { differenceText } from './ask-uncovered.ts';
 import { changesOf, type PlannedStep } from '../../model/plan.ts';
 import type { Choice } from '../../model/question.ts';
 import type { Gate } from '../../model/runbook.ts';
@@ -15,7 +16,9 @@ export async function passGate(planned: PlannedStep, loop: StepLoop): Promise<bo
   const { instance, context } = loop;
   const gate = gateOf(planned, instance);
   if (loop.gated || !gate || gate.at === 'after') return true;
-  if (!(await askGate(gate, planned, context, asksForBoth(gate, planned, loop)))) return false;
+  const moved = movedAtGate(gate, planned, loop);
+  const covers = moved === undefined ? asksForBoth(gate, planned, loop) : { moved };
+  if (!(await askGate(gate, planned, context, covers))) return false;
   loop.passedGate();
   return true;
 }
@@ -44,12 +47,29 @@ function asksForBoth(gate: Gate, planned: PlannedStep, { instance, context, regr
   return !verdict.covered && verdict.why === 'riskier';
 }
 
-/** `approves`: a yes also covers what the step plans. False: the run drains. */
+/**
+ * How the step differs from what was approved, where a person is about to confirm its gate. One question then does for both.
+ * A flag never approves a difference, so after a flag that question comes by itself.
+ */
+function movedAtGate(gate: Gate, planned: PlannedStep, { instance, context, regressed }: StepLoop): string | undefined {
+  const isBegun = (context.recorder.state.steps[instance.id]?.changes.length ?? 0) > 0;
+  if (gate.confirm === undefined || regressed || isBegun) return undefined;
+  const verdict = verdictOn(planned, instance, context);
+  if (verdict.covered || verdict.why !== 'moved') return undefined;
+  if (questionsOf(gate, planned, context.target.name, false).some((ask) => context.asker.isConsented(ask)))
+    return undefined;
+  return differenceText(planned, verdict.changes, context.approvals.of(instance.id, instance.step.id).items.length > 0);
+}
+
+/** Whether a yes also covers what the step plans. With `moved` it does, and the question begins with that text. */
+type Covers = boolean | { readonly moved: string };
+
+/** False: the run drains. */
 export async function askGate(
   gate: Gate,
   planned: PlannedStep,
   { asker, recorder, target }: Pick<RunContext, 'asker' | 'recorder' | 'target'>,
-  approves = false,
+  approves: Covers = false,
 ): Promise<boolean> {
   const isBegun = (recorder.state.steps[planned.id]?.changes.length ?? 0) > 0;
   const after = gate.at === 'after' || isBegun ? 'what was done stays' : 'nothing of it was done';
@@ -60,10 +80,11 @@ export async function askGate(
 }
 
 /** In the order asked. Each is about exactly what the step would do. */
-function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: boolean): Ask[] {
+function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: Covers): Ask[] {
+  const moved = typeof approves === 'object' ? `${approves.moved}. ` : '';
   const about = subjectOf(planned);
   const key = /\[(.+)\]$/.exec(planned.id)?.[1];
-  const text = `${unknownText(changesOf(planned))}${key === undefined ? '' : `For ${key}: `}${gate.message ?? `${planned.title}?`}`;
+  const text = `${unknownText(changesOf(planned))}${moved}${key === undefined ? '' : `For ${key}: `}${gate.message ?? `${planned.title}?`}`;
   const asks: Ask[] = [];
   if (gate.checklist)
     asks.push({
@@ -89,9 +110,10 @@ function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves:
   const confirming = {
     planned,
     gate,
-    about,
+    // an earlier yes by a flag must not count for the difference
+    about: moved === '' ? about : { about, moved: true },
     unforeseen: hasUnknown(planned),
-    ...(approves && { approves: alone(planned) }),
+    ...(approves !== false && { approves: alone(planned) }),
   };
   return gate.confirm === 'type-target'
     ? [...asks, { ...confirming, kind: 'type-target', text, typed: target }]
