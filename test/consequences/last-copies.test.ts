@@ -65,3 +65,17 @@ test.each([
   const other = { ...backup('good', 12, 19), spec: { includedNamespaces: ['blog'] } };
   expect(after([held, shop, other, ...objects], open)).toEqual(found);
 });
+
+test.each([
+  'velero.io/v1 Schedule velero/daily',
+  'argoproj.io/v1alpha1 Application argocd/shop',
+  'velero.io/v1 BackupStorageLocation velero/second',
+])('a location that was made anew lacks the mark of a namespace, and %s still has it', (what) => {
+  const anew = { ...held, metadata: { ...held.metadata, annotations: { 'drctl/held': '{}' } } };
+  const [objects, opening] = [
+    [anew, shop, backup('good', 12, 19)],
+    patching(anew, { spec: { accessMode: 'ReadWrite' } }),
+  ];
+  expect(after(objects, opening)).toEqual([]);
+  expect(after([...objects, make(what, { annotations: held.metadata.annotations ?? {} })], opening)).toEqual(ASKED);
+});

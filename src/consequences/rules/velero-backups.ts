@@ -157,6 +157,12 @@ function isHeld({ object }: Thing): boolean {
   return Object.keys(object.metadata.annotations ?? {}).some((key) => key.startsWith('drctl/'));
 }
 
+const HELD_KINDS = [
+  [GROUP, 'BackupStorageLocation'],
+  [GROUP, 'Schedule'],
+  ['argoproj.io', 'Application'],
+] as const;
+
 const WEEK = 7 * 86_400_000;
 
 /**
@@ -166,7 +172,11 @@ const WEEK = 7 * 86_400_000;
  */
 function lastCopies(location: Thing, view: ClusterView): Reaction[] {
   const there = new Set(view.ofKind('', 'Namespace').map(({ object }) => object.metadata.name));
-  const namespaces = Object.values(holdMarksIn(location.object.metadata.annotations)).flatMap((mark) => mark.for ?? []);
+  // a location that was made anew has lost the marks of earlier runs
+  const held = [location, ...HELD_KINDS.flatMap(([group, kind]) => view.ofKind(group, kind))];
+  const namespaces = held.flatMap(({ object }) =>
+    Object.values(holdMarksIn(object.metadata.annotations)).flatMap((mark) => mark.for ?? []),
+  );
   const gone = backupsIn(location, view)
     .flatMap(({ object }) => textsAt(object, 'spec', 'includedNamespaces'))
     .filter((name) => /^[a-z\d-]+$/.test(name) && !there.has(name));
