@@ -1,3 +1,4 @@
+import { digestOf, shortDigest } from '../model/digest.ts';
 import type { Scope } from '../model/change.ts';
 import type { Json } from '../model/json.ts';
 import { knownKind, resourceOf, type KubeKind } from '../model/kube-kinds.ts';
@@ -150,11 +151,13 @@ const LEASE_RULES: readonly Rule[] = [
 /** A role and its binding; without rules there is neither. */
 function bound(
   kind: 'Role' | 'ClusterRole',
-  metadata: { readonly name: string; readonly namespace?: string },
+  named: { readonly name: string; readonly namespace?: string },
   rules: readonly Rule[],
   user: string,
 ): Json[] {
   if (rules.length === 0) return [];
+  // what is printed for a second person must not write over the rights of the first
+  const metadata = { ...named, name: `${named.name}-${shortDigest(digestOf(user))}` };
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const apiGroup = 'rbac.authorization.k8s.io';
   return [
