@@ -176,7 +176,7 @@ phases:
     title: Hand over
     steps:
       - id: note-claims
-        title: Correct the tags of disks, only if you used --choose
+        title: Correct the tags of disks that were given to another claim
         uses: ebs/note-claim
         when: params.ebs
         with: { namespace: '${{ params.namespace }}' }

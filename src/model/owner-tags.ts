@@ -11,6 +11,9 @@ export const OWNER_TAGS = {
 /** drctl's own, on a disk that a person gave to another claim (`ebs/note-claim`). Together they win over those of the provisioner. */
 export const MOVED_TAGS = { namespace: 'drctl/pvc/namespace', name: 'drctl/pvc/name' } as const;
 
+/** drctl's own, on its snapshot of a disk whose PersistentVolume named another claim than its tags did. Its value is `namespace/claim`. */
+export const BOUND_TAG = 'drctl/bound-to';
+
 /** drctl's own, on its snapshots. They do not get the tags of the drivers: installers delete what has those when they delete the cluster. */
 export const CLUSTER_TAG = 'drctl/cluster';
 

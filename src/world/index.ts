@@ -169,13 +169,8 @@ function untold(error: unknown): undefined {
 function notConfigured(target: string, endpoint: Endpoint): never {
   throw new DrctlError('NotConfigured', 'user', `target "${target}" names no endpoint "${endpoint}"`, {
     nextSteps: [
-      `add it: drctl target add ${target} … (see \`drctl target add --help\`)`,
-      ...(endpoint === 'aws'
-        ? [
-            'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',
-            'a new run of namespace-deleted or cluster-lost leaves out all such steps with --param ebs=false',
-          ]
-        : []),
+      `add it: drctl target add ${target} … (see \`drctl target add --help\`)${endpoint === 'aws' ? '. Without disks in AWS, start namespace-deleted or cluster-lost with --param ebs=false' : ''}`,
+      ...(endpoint === 'aws' ? ['if none of its disks is in AWS, leave the step out: --skip STEP --because "…"'] : []),
     ],
   });
 }

@@ -126,7 +126,7 @@ export function snapshotTable(title: string, rows: readonly (readonly [ExpectedC
 }
 
 /** Nobody may find a stranger's data in their service because it was the newest. */
-export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
+export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situation): Planned {
   const [first] = unclear;
   const several = first?.several ?? [];
   const of = `${first?.claim.namespace ?? ''}/${first?.claim.name ?? ''}`;
@@ -145,8 +145,8 @@ export function askWhichSnapshot(unclear: readonly Choice[]): Planned {
     effect: 'blocked',
     because: `${why}${unclear.length > 1 ? ` (and ${unclear.length - 1} more claims)` : ''}`,
     next: [
-      ...strange.slice(0, 1).map((name) => `if it does, name that one: --lost-cluster ${name}`),
-      ...lostClusterLine(disk, several),
+      ...strange.slice(0, 1).map((name) => `only if ${name} is the cluster that was lost: --lost-cluster ${name}`),
+      ...(cluster?.lost?.length === 1 ? [] : lostClusterLine(disk, several)),
       ...several.map((one) => `if the snapshot ${dateOf(one)} is right: --choose ${of}=${one.id}`),
       ...(disk
         ? [

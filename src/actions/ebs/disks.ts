@@ -37,18 +37,24 @@ export function withoutDisks(
   namespace: string,
   drivers: readonly string[],
   doubts: string,
-  evidence: readonly Evidence[],
+  disks: readonly Disk[],
 ): Planned {
+  const others = [...new Set(disks.flatMap(({ volume }) => volume.clusters))].toSorted();
   const none = `no PersistentVolume of namespace ${namespace} is on an EC2 volume`;
   if (drivers.length === 0)
     return {
       effect: 'blocked',
       because: `${none}, and none was made for its claims${doubts}`,
       next: [
+        ...(others.length === 0
+          ? []
+          : [
+              `disks of ${namespace} have tags of cluster ${others.join(' or ')}. Only if this cluster takes the place of that one: --lost-cluster NAME`,
+            ]),
         SEE_DISKS,
         'if all disks are gone, leave this step out. It then does nothing for a disk that you find later: --skip STEP --because "…"',
       ],
-      evidence,
+      evidence: doubtsEvidence(disks),
     };
   return { effect: 'satisfied', because: `${none}${doubts}`, mind: uncopiedText(drivers) };
 }

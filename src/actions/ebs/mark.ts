@@ -79,7 +79,7 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   if (near.length + gone.length === 0 && !isHold)
     return { effect: 'satisfied', because: `no volume of ${given.namespace} is on EC2` };
   if (near.length + gone.length === 0 && only === undefined)
-    return withoutDisks(given.namespace, drivers, doubts, evidence);
+    return withoutDisks(given.namespace, drivers, doubts, disks);
   const tagged = near.filter((disk) => (isHold ? mayHold(disk, situation) : isHeld(disk, situation)));
   const home = new Map(near.filter(({ pv }) => pv?.phase === 'Bound').map((disk) => [claimOf(disk), disk.volume]));
   // a copy does not have what was written after its snapshot
@@ -92,14 +92,18 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   const off = isHold ? wrong : wrong.filter((disk) => mayLetGo(disk, situation));
   const others = wrong.length - off.length;
   const waiting = tagged.length - wrong.length;
+  const restored = isHold
+    ? near.filter(({ owner, volume }) => owner.is === 'target' && !tagOf(volume)).length - off.length
+    : 0;
   const left = [
+    restored === 0 ? '' : `; ${restored} that a restore has made since the incident start get none`,
     others === 0 ? '' : `; ${others} more stay tagged for the run beside this one`,
     waiting === 0
       ? ''
       : `; ${waiting} whose claims have no volume, or a newer one, keep the tag: their data may still be needed`,
   ].join('');
   const count = isHold
-    ? near.filter(({ owner }) => owner.is === 'target').length
+    ? near.filter(({ owner, volume }) => owner.is === 'target' && tagOf(volume)).length + off.length
     : near.filter(({ volume }) => !tagOf(volume)).length + off.length;
   const kept = waiting === 1 ? '1 volume keeps' : `${waiting} volumes keep`;
   const mind = mindOf(
@@ -146,17 +150,20 @@ function claimOf({ pv, volume }: Disk): string {
   return claim ? `${claim.namespace}/${claim.name}` : volume.id;
 }
 
-/** `used` is the disk that its claim is on. One that was made empty later does not have the data of this one. */
+/** `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. */
 function isOver({ volume }: Disk, used: Disk['volume'] | undefined): boolean {
   return (
     used !== undefined &&
-    (used.snapshotId !== undefined || Date.parse(used.createTime) <= Date.parse(volume.createTime))
+    (![undefined, volume.snapshotId].includes(used.snapshotId) ||
+      Date.parse(used.createTime) <= Date.parse(volume.createTime))
   );
 }
 
-/** No one takes a volume that was just restored for a leftover. */
-function mayHold({ volume, owner }: Disk, situation: Situation): boolean {
-  return owner.is === 'target' && tagOf(volume) === undefined && !isRestored(volume, situation);
+/** No one takes a volume that was just restored for a leftover, unless it has lost its claim again. */
+function mayHold({ volume, owner, pv }: Disk, situation: Situation): boolean {
+  return (
+    owner.is === 'target' && tagOf(volume) === undefined && (pv?.phase === 'Released' || !isRestored(volume, situation))
+  );
 }
 
 /** Whose cluster became unclear since it was tagged is let go all the same, if the mark is this target's. */

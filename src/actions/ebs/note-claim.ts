@@ -20,7 +20,9 @@ const input = z.strictObject({
   claims: z
     .array(z.string().min(1))
     .optional()
-    .describe('Claims that are on their right disks, beside those for which a person chose one with --choose'),
+    .describe(
+      'Claims that are on their right disks, beside those for which a person chose one with --choose, and those that `from:` of pv/rebind has moved',
+    ),
 });
 
 type Input = z.infer<typeof input>;
@@ -61,9 +63,12 @@ async function chosenDisks({ namespace, claims = [] }: Input, world: ReadWorld, 
   const { endpoint, cluster, choices } = situation;
   const chosen = new Map(Object.entries(choicesIn(namespace, choices)));
   const names = new Set([...claims, ...chosen.keys()]);
-  if (names.size === 0) return [];
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
-  const bound = pvs.filter(({ phase, claim }) => phase === 'Bound' && claim?.namespace === namespace && names.has(claim.name)); // prettier-ignore
+  const bound = pvs.filter(
+    ({ phase, claim, movedFrom }) =>
+      phase === 'Bound' && claim?.namespace === namespace && (names.has(claim.name) || movedFrom !== undefined),
+  );
+  if (bound.length === 0) return [];
   const ids = bound.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []);
   try {
     const disks = await disksIn(world.cloud, pvs, { endpoint, cluster, ids, asked: [] });
@@ -72,6 +77,8 @@ async function chosenDisks({ namespace, claims = [] }: Input, world: ReadWorld, 
     return disks.flatMap((disk) => {
       const pv = over.get(disk.volume.id);
       const choice = chosen.get(pv?.claim?.name ?? '');
+      // that move has its note, so another claim has come to this volume in another way
+      if (pv && !names.has(pv.claim?.name ?? '') && isNotedSince(disk.volume, pv.movedFrom)) return [];
       // a choice is not yet a move: the step that moves the claim may have been skipped or undone
       return pv && (choice === undefined || isNamed({ pv, cloud: disk.volume }, choice)) ? { ...disk, pv } : [];
     });
@@ -79,6 +86,11 @@ async function chosenDisks({ namespace, claims = [] }: Input, world: ReadWorld, 
     if (isDrctlError(error, 'NotConfigured')) return [];
     throw error;
   }
+}
+
+function isNotedSince({ tags }: CloudVolume, movedFrom: string | undefined): boolean {
+  const name = tags[MOVED_TAGS.name];
+  return name !== undefined && `${tags[MOVED_TAGS.namespace] ?? ''}/${name}` !== movedFrom;
 }
 
 function plan({ namespace }: Input, { disks, snapshots }: Seen): Planned {

@@ -41,6 +41,7 @@ import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
+import { askAboutMoved } from './moved-snapshots.ts';
 import { onceOnly, waitForNew } from './new-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import { withoutReplaced } from './replaced-members.ts';
@@ -226,6 +227,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
+    askAboutMoved(choices, seen.snapshots, situation) ??
     blockedByOrphans(choices, seen, situation) ??
     askAboutLate(choices, isGone, situation) ??
     (unclear.length === 0 ? ofOthers : undefined);
@@ -246,7 +248,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       next: [SAY_IMPACT],
       lasting: true,
     };
-  if (unclear.length > 0) return askWhichSnapshot(unclear);
+  if (unclear.length > 0) return askWhichSnapshot(unclear, situation);
   const { nodes, volumes } = seen.survey;
   const kept = disksIn(
     seen.survey,

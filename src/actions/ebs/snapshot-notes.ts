@@ -1,3 +1,5 @@
+import { claimIn } from '../../inventory/strays.ts';
+import { counted } from '../../model/counted.ts';
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
@@ -47,7 +49,11 @@ export function unsaidText(used: readonly CloudSnapshot[]): string[] {
 export function sinceText(used: readonly CloudSnapshot[], mayBeLeft = false): string[] {
   const [oldest] = used.map(({ startTime }) => startTime).toSorted();
   if (oldest === undefined) return [];
-  const what = used.length === 1 ? '1 claim after its snapshot' : `${used.length} claims after their snapshots`;
+  const [first] = used.flatMap((one) => claimIn(one) ?? []);
+  const named = first
+    ? ` (${first.namespace}/${first.name}${used.length > 1 ? ` and ${used.length - 1} more` : ''})`
+    : '';
+  const what = `${counted(used.length, 'claim')}${named} after ${used.length === 1 ? 'its snapshot' : 'their snapshots'}`;
   const copy = used.find(({ isCopied }) => isCopied);
   const time = `${oldest.slice(0, 16)}Z`;
   const when = copy ? `no later than ${time}. ${copy.id} is a copy, and its data may be much older` : `at ${time}`;

@@ -17,7 +17,7 @@ import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
-import { CLUSTER_TAG, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
+import { CLUSTER_TAG, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -164,8 +164,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   );
   const near = disks.filter(({ owner }) => owner.is !== 'other');
   if (seen.left > 0) return onlySnapshots(given.namespace ?? '', seen.left);
-  if (near.length + gone.length === 0)
-    return withoutDisks(given.namespace ?? '', drivers, doubts, doubtsEvidence(disks));
+  if (near.length + gone.length === 0) return withoutDisks(given.namespace ?? '', drivers, doubts, disks);
   const evidence = [evidenceOf({ ...seen, disks: near }), ...doubtsEvidence(disks)];
   const wanted = near.filter(isWanted);
   const taken = new Set(snapshots.flatMap((one) => (counts(one, given, seen, situation) ? one.volumeId : [])));
@@ -240,8 +239,11 @@ function changeOf(disk: Pick<Disk, 'volume' | 'pv'>, { snapshots }: Seen, situat
 /** Once the volume is gone, nothing else says whose data it was. */
 function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, string> {
   const claim = claimIn(volume) ?? pv?.claim;
+  const [tagged, bound] = [claim, pv?.claim].map((one) => one && `${one.namespace}/${one.name}`);
   const [cluster, ...others] = volume.clusters;
   return {
+    // the disk was moved by hand, or its claim is on a wrong disk: only a person can tell
+    ...(bound !== undefined && bound !== tagged && { [BOUND_TAG]: bound }),
     ...(claim && { [OWNER_TAGS.namespace]: claim.namespace, [OWNER_TAGS.name]: claim.name }),
     ...(cluster !== undefined && others.length === 0 && { [CLUSTER_TAG]: cluster }),
     [DISK_MADE_TAG]: volume.createTime,

@@ -1,3 +1,4 @@
+import { BOUND_TAG } from '../../model/owner-tags.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
@@ -16,7 +17,7 @@ import { type Choice, newestOfEach } from './choose-snapshot.ts';
 /**
  * Snapshots that something else than their tags ties to a claim, each as if it had these tags. A PersistentVolume of the manifests names the
  * disk, a VolumeSnapshot names the claim, or a person has chosen the snapshot. Ids are easily mixed up. So against a tag only a choice counts,
- * and only if a PersistentVolume says that the claim had that disk. `objects` are the manifests, and what `csiObjects` has read.
+ * and only if a PersistentVolume says, or said, that the claim had that disk. `objects` are the manifests, and what `csiObjects` has read.
  */
 export async function untaggedSnapshots(
   namespace: string,
@@ -45,8 +46,9 @@ export async function untaggedSnapshots(
       claim?.namespace === namespace ? `${claim.name} ${ec2VolumeIdOf(handle) ?? ''}` : [],
     ),
   ]);
-  const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined => {
+  const claimOf = ({ id, volumeId, madeFor, tags }: CloudSnapshot): string | undefined => {
     const name = chosen.get(id);
+    if (tags[BOUND_TAG] === `${namespace}/${name ?? ''}`) return name;
     if (madeFor.name !== undefined) return had.has(`${name ?? ''} ${volumeId}`) ? name : undefined;
     return name ?? (usable.has(volumeId) ? undefined : (byCsi.get(id) ?? byDisk.get(volumeId)));
   };

@@ -50,6 +50,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
       'refusal' in change ? [{ key: one.key, text: change.refusal, file: one.file }] : [],
     ),
   ];
+  const [never] = tried.flatMap(({ change }) => ('refusal' in change ? change.refusal : []));
   if (refused.length > 0)
     return {
       ...blocked(refused),
@@ -58,6 +59,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
         seen.wanted.some((one) => misfits(one, given).length > 0)) && {
         lasting: true as const,
       }),
+      ...(never && { mind: `The run may stop at a manifest: ${never}` }),
       ...(seen.homeless !== undefined && {
         mind: `Namespace ${seen.homeless} does not exist, and no manifest makes it. Add one, or create it first: ${createLine(seen.homeless)}`,
       }),

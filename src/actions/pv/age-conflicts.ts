@@ -86,8 +86,12 @@ function leaderLines([older, newer]: Pair, { namespace, database }: Members): st
       `if it has the older data, do the same without ${newer.claim}`,
     ];
   const choose = `--choose ${namespace}/${older.claim}=`;
+  // ebs/restore gives no claim a snapshot whose tags name another one
   if (newer.source.startsWith('snap-') && newer.latest < Infinity)
-    return [`${ifNewer}, give that to ${older.claim} too: ${choose}${newer.source}`];
+    return [
+      `${ifNewer}, make a second disk of it, in a zone with a node: aws ec2 create-volume --snapshot-id ${newer.source} --volume-type gp3 --availability-zone ZONE`,
+      `then give that disk to ${older.claim}: ${choose}VOLUME`,
+    ];
   const disk = ec2VolumeIdOf(newer.volume);
   return disk === undefined
     ? [`${ifNewer}, copy its volume in your storage system. Then name the PersistentVolume of the copy: ${choose}PV`]

@@ -92,7 +92,7 @@ export function blockedBy(
     return {
       effect: 'blocked',
       because: `${found}, and nothing tells that this one takes its place`,
-      next: [`if it does, name that one: --lost-cluster ${name}`],
+      next: [`${names.length === 1 ? `only if ${name} is` : 'name'} the cluster that was lost: --lost-cluster ${name}`],
       lasting: true,
     };
   const claim = disks.map(claimIn).find((one) => one !== undefined)?.name ?? 'CLAIM';

@@ -83,7 +83,10 @@ async function askChoice({ kind, choices }: Question, line: AskLine): Promise<Gi
     message: `Type ${all}, ${MORE}:`,
     validate: (text) =>
       chosen(choices, text) !== undefined ||
-      emptyOr(text, `${/^(?:drctl|kubectl|aws) /.test(text) ? 'this is no shell. Here, ' : ''}type ${all}`),
+      emptyOr(
+        text,
+        `${/^(?:drctl|kubectl|aws) /.test(text) ? 'this is no shell: pause the run first. Here, ' : ''}type ${all}`,
+      ),
   });
   const choice = chosen(choices, said);
   const value = choice?.value ?? '';

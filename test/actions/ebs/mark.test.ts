@@ -108,3 +108,21 @@ describe('ebs/mark', () => {
     expect(blockedBecause(await plan('held', [], []))).toContain('no PersistentVolume of namespace shop');
   });
 });
+
+const restored = (id: string, more: Partial<Ec2Volume> = {}) =>
+  volume(id, { snapshotId: 'snap-seed', createTime: '2026-11-20T11:00:00Z', ...more });
+
+it.each([
+  ['Bound', '0 volumes have the do-not-delete tag; 1 that a restore has made'],
+  ['Released', '1 of 1 volumes lack'],
+])('of a restored disk whose volume is %s, ebs/mark says: %s', async (phase, text) => {
+  expect((await plan('held', [restored('vol-0')], volumesIn(phase).slice(0, 1))).because).toContain(text);
+});
+
+it('a disk keeps its tag where its claim began again from the same old snapshot', async () => {
+  const old = volume('vol-0', { snapshotId: 'snap-seed', tags: { 'drctl/do-not-delete': 'prod/hold' } });
+  const objects = ['Released', 'Bound'].map((phase, at) =>
+    pvObject({ name: `pv-${at}`, claim: 'shop/data', handle: `vol-${at}`, phase }),
+  );
+  expect((await plan('released', [old, restored('vol-1')], objects)).effect).toBe('satisfied');
+});

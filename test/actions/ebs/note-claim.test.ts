@@ -56,3 +56,12 @@ it('notes the claim on snapshots of the disk that name another one, also where t
   const planned = await planIn(ebsNoteClaim, { namespace: 'shop' }, still, { choices: { 'shop/files': 'vol-0' } });
   expect(changesIn(planned).map(({ object, after }) => [object.name, after])).toEqual([['snap-wrong', { tags: NOTE }]]);
 });
+
+it.each([
+  ['changes', earlier],
+  ['satisfied', tagged({ ...NOTE, 'drctl/pvc/name': 'pictures' })],
+])('a move by from: is noted once, without a list of claims: %s', async (effect, disk) => {
+  const pv = pvObject({ claim: 'shop/files', handle: 'vol-0', phase: 'Bound' });
+  const objects = [{ ...pv, metadata: { ...pv.metadata, annotations: { 'drctl/moved-from': 'shop/uploads' } } }];
+  expect((await planIn(ebsNoteClaim, { namespace: 'shop' }, { objects, volumes: [disk] })).effect).toBe(effect);
+});

@@ -56,7 +56,9 @@ describe('ebs/restore', () => {
     const volumes = [{ ...made, tags: { ...made.tags, 'drctl/step': 'prod-eu/step' } }];
     expect(await planWith({ volumes })).toMatchObject({
       effect: 'satisfied',
-      lost: expect.stringContaining('What was written to 1 claim after its snapshot is lost') as string,
+      lost: expect.stringContaining(
+        'What was written to 1 claim (shop/data-kafka-0) after its snapshot is lost',
+      ) as string,
     });
     const waiting = await planWith({ volumes: volumes.map((one) => ({ ...one, state: 'creating' })) });
     expect(waiting).toMatchObject({ effect: 'changes', items: [{ changes: [] }] });

@@ -155,7 +155,7 @@ describe.each([
 it('an override holds for the same volumes only, and the loss is told', async () => {
   const ways = { 'pgdata-db-0': WAYS['old snapshot'], 'pgdata-db-1': WAYS.snapshot };
   const stopped = await plan(zalando, ways);
-  expect(blockedBecause(stopped)).toContain('--choose shop/pgdata-db-0=snap-pgdata-db-1');
+  expect(blockedBecause(stopped)).toContain('create-volume --snapshot-id snap-pgdata-db-1');
   const overrides = stopsOf(stopped);
   const accepted = await plan(zalando, ways, { overrides });
   expect(accepted.effect).toBe('changes');
