@@ -17,7 +17,7 @@ export function splitFindings(
     const placed = claims.filter((claim) => zones.get(claim) !== undefined);
     if (new Set(placed.map((claim) => zones.get(claim))).size < 2) return [];
     const each = placed.map((claim) => `${claim} is in ${zones.get(claim) ?? ''}`).join(', ');
-    const text = `Pod ${namespace}/${name} cannot start, because its disks are in different zones: ${each}. One of them may be the wrong disk, or a copy in the wrong zone`;
+    const text = `Pod ${namespace}/${name} cannot start, because its disks are in different zones: ${each}. One of them may be the wrong disk, or a copy in the wrong zone. Name the right disk, or a copy of it in the other zone: drctl resume --choose ${namespace}/CLAIM=VOLUME`;
     return [{ state: 'bad', text, look: 'drctl volumes' }];
   });
 }

@@ -50,7 +50,13 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
       'refusal' in change ? [{ key: one.key, text: change.refusal, file: one.file }] : [],
     ),
   ];
-  const [never] = tried.flatMap(({ change }) => ('refusal' in change ? change.refusal : []));
+  // no earlier step ends these, unless it makes the object anew
+  const [never] = [
+    ...tried.flatMap(({ change }) => ('refusal' in change ? change.refusal : [])),
+    ...refused.flatMap(({ key, text }) =>
+      IMMUTABLE.test(text) ? `${key} differs in a field that cannot be changed` : [],
+    ),
+  ];
   if (refused.length > 0)
     return {
       ...blocked(refused),

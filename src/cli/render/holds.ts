@@ -1,3 +1,4 @@
+import { OPERATORS } from '../../inventory/operators/index.ts';
 import type { RunState } from '../../journal/fold.ts';
 import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -139,7 +140,8 @@ function rowsOf(held: readonly StandingHold[], width: number): string[] {
   const rows = held.map(({ object, by, own, acts, cluster }) => {
     const [kind = '', name = ''] = object.split(' ');
     const whose = !own ? `by ${by}` : cluster === undefined ? '' : `for cluster ${cluster}, by a target of this name`;
-    return { kind, name, note: acts ? 'runs again: somebody has started it' : whose };
+    const paused = OPERATORS.some((one) => one.kind === kind) ? 'its operator is paused' : '';
+    return { kind, name, note: acts ? 'runs again: somebody has started it' : `${paused} ${whose}`.trim() };
   });
   const alike = [...Map.groupBy(rows, ({ kind, note }) => `${kind} ${note}`).values()];
   return columns(
