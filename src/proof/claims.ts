@@ -95,7 +95,7 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   const name = `${claim.namespace}/${claim.name}`;
   const look = `kubectl describe pvc -n ${claim.namespace} ${claim.name}`;
   if (claim.phase === 'Lost' && !claim.terminating) {
-    const text = `Claim ${name} is Lost: its PersistentVolume is gone, or is no longer bound to it. If nothing needs this claim any more: kubectl -n ${claim.namespace} delete pvc ${claim.name}`;
+    const text = `Claim ${name} is Lost: its PersistentVolume is gone, or is no longer bound to it. If nothing needs this claim any more, run keep-volumes first, so that no disk goes with it. Then: kubectl -n ${claim.namespace} delete pvc ${claim.name}`;
     return { state: 'bad', text, mayCome: true, look };
   }
   if (claim.phase !== 'Bound' || claim.terminating) {

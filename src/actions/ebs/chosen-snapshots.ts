@@ -1,6 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere } from '../../inventory/disks.ts';
-import type { Planned } from '../../model/action.ts';
+import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudReader } from '../../ports/disks.ts';
 import { newestOfEach } from './choose-snapshot.ts';
 
@@ -24,17 +24,21 @@ export async function besideChosen(claims: readonly ExpectedClaim[], cloud: Clou
   });
 }
 
-/** An id that was pasted twice would give one claim the data of another. */
-export function chosenTwice(claims: readonly ExpectedClaim[]): Planned | undefined {
-  const bySnapshot = Map.groupBy(claims, ({ chosen }) => chosen ?? '');
-  const [id, same] = [...bySnapshot].find(([chosen, all]) => chosen.startsWith('snap-') && all.length > 1) ?? [];
-  if (id === undefined || !same) return undefined;
-  return {
-    effect: 'blocked',
-    because: `${id} is chosen for ${same.map(({ name }) => name).join(' and ')}. A snapshot has the data of one claim`,
-    next: same.map(
-      ({ namespace, name }) => `if it is not of ${name}, name another one: --choose ${namespace}/${name}=SNAPSHOT`,
-    ),
-    lasting: true,
-  };
+/** An id that was pasted twice would give one claim the data of another, also in another namespace. */
+export function chosenTwice(claims: readonly ExpectedClaim[], { choices = {} }: Situation): Planned | undefined {
+  const own = claims.flatMap(({ namespace, name, chosen }) =>
+    chosen?.startsWith('snap-') ? [[`${namespace}/${name}`, chosen] as const] : [],
+  );
+  const bySnapshot = Map.groupBy(new Map([...Object.entries(choices), ...own]), ([, id]) => id);
+  for (const [, id] of own) {
+    const same = (bySnapshot.get(id) ?? []).map(([claim]) => claim);
+    if (same.length < 2) continue;
+    return {
+      effect: 'blocked',
+      because: `${id} is chosen for ${same.join(' and ')}. A snapshot has the data of one claim`,
+      next: same.map((claim) => `if it is not of ${claim}, name another one: --choose ${claim}=SNAPSHOT`),
+      lasting: true,
+    };
+  }
+  return undefined;
 }

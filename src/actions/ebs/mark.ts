@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isAssumed } from '../../inventory/disk-owner.ts';
+import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
 import { sourcesOf } from '../../inventory/copies.ts';
 import { disksOfNamespace, snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
@@ -96,7 +97,7 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
     ? near.filter(({ owner, volume }) => owner.is === 'target' && !tagOf(volume)).length - off.length
     : 0;
   const left = [
-    restored === 0 ? '' : `; ${restored} that a restore has made since the incident start get none`,
+    restored === 0 ? '' : `; not tagged: ${counted(restored, 'volume')} restored since the incident start`,
     others === 0 ? '' : `; ${others} more stay tagged for the run beside this one`,
     waiting === 0
       ? ''

@@ -3,7 +3,7 @@ import { tagResource } from '../../changes/index.ts';
 import { isNamed } from '../../inventory/candidate.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { type Disk, disksIn } from '../../inventory/disks.ts';
-import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
@@ -21,7 +21,7 @@ const input = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      'Claims that are on their right disks, beside those for which a person chose one with --choose, and those that `from:` of pv/rebind has moved',
+      'More claims that are on their right disks. Claims of --choose, and of `from:` in pv/rebind, count anyway',
     ),
 });
 
@@ -77,8 +77,7 @@ async function chosenDisks({ namespace, claims = [] }: Input, world: ReadWorld, 
     return disks.flatMap((disk) => {
       const pv = over.get(disk.volume.id);
       const choice = chosen.get(pv?.claim?.name ?? '');
-      // that move has its note, so another claim has come to this volume in another way
-      if (pv && !names.has(pv.claim?.name ?? '') && isNotedSince(disk.volume, pv.movedFrom)) return [];
+      if (pv && !names.has(pv.claim?.name ?? '') && isNotedForThird(disk.volume, pv)) return [];
       // a choice is not yet a move: the step that moves the claim may have been skipped or undone
       return pv && (choice === undefined || isNamed({ pv, cloud: disk.volume }, choice)) ? { ...disk, pv } : [];
     });
@@ -88,9 +87,11 @@ async function chosenDisks({ namespace, claims = [] }: Input, world: ReadWorld, 
   }
 }
 
-function isNotedSince({ tags }: CloudVolume, movedFrom: string | undefined): boolean {
+/** The move by `from:` was to another claim than the one that has the volume now. */
+function isNotedForThird({ tags }: CloudVolume, { movedFrom, claim }: PvFacts): boolean {
   const name = tags[MOVED_TAGS.name];
-  return name !== undefined && `${tags[MOVED_TAGS.namespace] ?? ''}/${name}` !== movedFrom;
+  const both = [movedFrom, claim && `${claim.namespace}/${claim.name}`];
+  return name !== undefined && !both.includes(`${tags[MOVED_TAGS.namespace] ?? ''}/${name}`);
 }
 
 function plan({ namespace }: Input, { disks, snapshots }: Seen): Planned {

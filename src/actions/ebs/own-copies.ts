@@ -1,6 +1,6 @@
 import { isRestored } from '../../inventory/new-volumes.ts';
 import type { Situation } from '../../model/action.ts';
-import type { CloudVolume } from '../../ports/disks.ts';
+import type { CloudVolume, Noted } from '../../ports/disks.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
 
 /**
@@ -22,4 +22,10 @@ export function rehearsedText(
   return disk
     ? `a run on target ${targetOf(disk)} has made ${disk.id} from a snapshot, at ${disk.createTime.slice(0, 16)}Z. If that was a rehearsal, say no: the disk lacks what was written since`
     : undefined;
+}
+
+/** Whether a person has named the lost clusters, and the tags name only others. */
+export function isOfOtherCluster({ clusters }: Noted, { cluster }: Pick<Situation, 'cluster'>): boolean {
+  const lost = cluster?.lost ?? [];
+  return lost.length > 0 && clusters.length > 0 && !clusters.some((name) => lost.includes(name));
 }

@@ -14,14 +14,13 @@ import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { withSaved } from '../../inventory/saved-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
-import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { claimsByContent, csiObjects } from '../../inventory/volume-snapshots.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
-import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { dumpedMembers, releasedLately } from '../pv/dumped-members.ts';
@@ -41,8 +40,9 @@ import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
-import { askAboutMoved } from './moved-snapshots.ts';
+import { askAboutMoved, type MovedDisk, movedDisksOf } from './moved-snapshots.ts';
 import { onceOnly, waitForNew } from './new-disks.ts';
+import { disksIn, oldDisksIn, undecided, withoutOldVolume } from './old-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import { withoutReplaced } from './replaced-members.ts';
 import {
@@ -82,6 +82,7 @@ interface Seen extends OthersSeen {
   readonly short: Short | undefined;
   /** As `besideChosen` gives them. */
   readonly newer: readonly string[];
+  readonly byHand: readonly MovedDisk[];
   readonly vanished: readonly Vanished[];
   /** The manifests of the namespace, then its workloads. */
   readonly objects: readonly KubeObject[];
@@ -106,7 +107,7 @@ export const ebsRestore = defineAction<ReadWorld, Wanted, Seen>({
   manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan: (given, seen, situation) =>
-    chosenTwice(seen.expected) ??
+    chosenTwice(seen.expected, situation) ??
     blockedByUnread(given.namespace, seen.unsure, situation) ??
     plan(given, seen, situation),
 });
@@ -142,11 +143,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     targetTime(world),
   );
+  const byHand = seen.cloud ? await movedDisksOf(open, world.cloud, situation) : [];
   const untagged = seen.cloud
     ? await untaggedSnapshots(
         given.namespace,
         open,
-        { objects: [...objects, ...released, ...(live ?? [])], pvs },
+        { objects: [...objects, ...released, ...(live ?? [])], pvs, byHand },
         world,
       )
     : [];
@@ -172,49 +174,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
   const newer = seen.cloud ? await besideChosen(claims, world.cloud) : [];
   const vanished = all[0] ? await vanishedIn(given.namespace, [...objects, ...(live ?? [])], world.cloud) : [];
-  const found = { ...others, newer, vanished, snapshots: all, moved, holders, copies, orphans, short };
+  const found = { ...others, newer, vanished, byHand, snapshots: all, moved, holders, copies, orphans, short };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
-}
-
-/** Nobody has chosen a disk for these claims, and none is known to have been in use until the disaster, or restored since. */
-function undecided(claims: readonly ExpectedClaim[], seen: Survey, situation: Situation): string[] {
-  const fresh = new Set(
-    seen.cloud?.volumes.filter((cloud) => isNewer({ cloud, attachments: [] }, situation)).map(({ id }) => id),
-  );
-  const there = new Set(seen.cloud?.volumes.map(({ id }) => id));
-  const sure = new Set(
-    seen.volumes.flatMap(({ claim, phase, handle }) => {
-      const id = ec2VolumeIdOf(handle);
-      const hasData = id === undefined || (there.has(id) && !fresh.has(id));
-      return claim && hasData && (phase === 'Bound' || phase === 'Released') ? claim.name : [];
-    }),
-  );
-  return claims.flatMap(({ name, chosen }) => (chosen === undefined && !sure.has(name) ? name : []));
-}
-
-/** Those that have no PersistentVolume on an old disk, or on one of another driver; and those for which a person has chosen something. */
-function withoutOldVolume(claims: readonly ExpectedClaim[], seen: Survey, situation: Situation): ExpectedClaim[] {
-  const old = new Set([...oldDisksIn(seen, situation).values()].map(({ id }) => id));
-  const isKept = (id: string | undefined): boolean => id === undefined || old.has(id);
-  const kept = new Set(
-    seen.volumes.flatMap(({ claim, handle }) => (claim && isKept(ec2VolumeIdOf(handle)) ? claim.name : [])),
-  );
-  return claims.filter(({ name, chosen }) => chosen !== undefined || !kept.has(name));
-}
-
-/** By the name of its claim: each disk of before the disaster. */
-function oldDisksIn(seen: Survey, { impactAt }: Situation): Map<string, CloudVolume> {
-  return disksIn(seen, ({ createTime }) => !isMadeAfter(createTime, impactAt));
-}
-
-function disksIn({ cloud, volumes }: Survey, counts: (disk: CloudVolume) => boolean): Map<string, CloudVolume> {
-  const claims = new Map(volumes.map(({ handle, claim }) => [handle, claim?.name]));
-  return new Map(
-    (cloud?.volumes ?? []).filter(counts).flatMap((disk) => {
-      const name = claims.get(disk.id) ?? claimIn(disk)?.name;
-      return name === undefined ? [] : [[name, disk] as const];
-    }),
-  );
 }
 
 interface Found {
@@ -227,7 +188,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
     askWhichHolder(seen.holders) ??
-    askAboutMoved(choices, seen.snapshots, situation) ??
+    askAboutMoved(seen.byHand, choices, oldDisksIn(seen.survey, situation), situation) ??
     blockedByOrphans(choices, seen, situation) ??
     askAboutLate(choices, isGone, situation) ??
     (unclear.length === 0 ? ofOthers : undefined);

@@ -11,7 +11,7 @@ import type { Planned, Situation } from '../../model/action.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { snapshotsOf } from '../next.ts';
 import { newestOfEach } from './choose-snapshot.ts';
-import { isOwnCopy } from './own-copies.ts';
+import { isOfOtherCluster, isOwnCopy } from './own-copies.ts';
 
 /** A disk that somebody else has made from a snapshot since the disaster. It must pass the same checks as one that ebs/restore makes. */
 export interface RestoredByOther {
@@ -23,14 +23,10 @@ export interface RestoredByOther {
   readonly own: readonly CloudSnapshot[];
 }
 
-function isOfOther(disk: CloudVolume, situation: Situation): boolean {
-  return isRestored(disk, situation) && !isOwnCopy(disk, situation);
-}
-
 export interface OthersSeen {
   /** By the name of a claim: the disk that a choice or the manifests give it. It may have neither tags nor a PersistentVolume. */
   readonly named: ReadonlyMap<string, CloudVolume>;
-  /** By id: the snapshots from which others have made disks since the disaster. */
+  /** By id: the snapshots from which disks were made since the disaster. */
   readonly sources: ReadonlyMap<string, CloudSnapshot>;
 }
 
@@ -52,7 +48,7 @@ export async function observeOthers(
   const unknown = pairs.flatMap(({ id }) => (disks.has(id) ? [] : id));
   for (const disk of unknown.length === 0 ? [] : await cloud.volumes({ ids: unknown })) disks.set(disk.id, disk);
   const ids = new Set(
-    [...disks.values()].flatMap((disk) => (isOfOther(disk, situation) ? (disk.snapshotId ?? []) : [])),
+    [...disks.values()].flatMap((disk) => (isRestored(disk, situation) ? (disk.snapshotId ?? []) : [])),
   );
   const named = pairs.flatMap(({ name, id }) => {
     const disk = disks.get(id);
@@ -73,9 +69,12 @@ export function restoredByOther(
     claim.chosen === undefined ? !setAside.includes(one) : isNamed(one, claim.chosen, situation.impactAt),
   );
   const disk = first?.cloud ?? named.get(claim.name);
-  if (!disk || other || !isOfOther(disk, situation) || (live && isRestoredByStep(live))) return undefined;
+  if (!disk || other || !isRestored(disk, situation) || (live && isRestoredByStep(live))) return undefined;
   const own = snapshots.flatMap(({ snapshot }) => (snapshot.madeFor.name === claim.name ? snapshot : []));
-  return { claim, disk, own, snapshot: sources.get(disk.snapshotId ?? '') };
+  const snapshot = sources.get(disk.snapshotId ?? '');
+  // an earlier run of drctl may have had a wrong --lost-cluster
+  const isStrange = snapshot && isOfOtherCluster(snapshot, situation) && !own.some(({ id }) => id === snapshot.id);
+  return isOwnCopy(disk, situation) && !isStrange ? undefined : { claim, disk, own, snapshot };
 }
 
 /** Blocked where such a disk is not from the newest snapshot of its claim, until a person chooses. */

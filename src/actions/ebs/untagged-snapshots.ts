@@ -1,4 +1,3 @@
-import { BOUND_TAG } from '../../model/owner-tags.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
@@ -13,6 +12,7 @@ import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
+import type { MovedDisk } from './moved-snapshots.ts';
 
 /**
  * Snapshots that something else than their tags ties to a claim, each as if it had these tags. A PersistentVolume of the manifests names the
@@ -22,7 +22,15 @@ import { type Choice, newestOfEach } from './choose-snapshot.ts';
 export async function untaggedSnapshots(
   namespace: string,
   claims: readonly ExpectedClaim[],
-  { objects, pvs }: { readonly objects: readonly KubeObject[]; readonly pvs: readonly PvFacts[] },
+  {
+    objects,
+    pvs,
+    byHand,
+  }: {
+    readonly objects: readonly KubeObject[];
+    readonly byHand: readonly MovedDisk[];
+    readonly pvs: readonly PvFacts[];
+  },
   world: ReadWorld,
 ): Promise<OwnedSnapshot[]> {
   const dumped = dumpedClaimsIn(objects, namespace).filter((one) => one.namespace === namespace);
@@ -41,14 +49,14 @@ export async function untaggedSnapshots(
   }
   const found = [named, byDisk.size === 0 ? [] : await world.cloud.snapshots({ from: [...byDisk.keys()] })];
   const had = new Set([
+    ...byHand.map(({ claim, noted }) => `${claim.name} ${noted.volumeId}`),
     ...dumped.map(({ name, disk }) => `${name} ${disk ?? ''}`),
     ...pvs.flatMap(({ claim, handle }) =>
       claim?.namespace === namespace ? `${claim.name} ${ec2VolumeIdOf(handle) ?? ''}` : [],
     ),
   ]);
-  const claimOf = ({ id, volumeId, madeFor, tags }: CloudSnapshot): string | undefined => {
+  const claimOf = ({ id, volumeId, madeFor }: CloudSnapshot): string | undefined => {
     const name = chosen.get(id);
-    if (tags[BOUND_TAG] === `${namespace}/${name ?? ''}`) return name;
     if (madeFor.name !== undefined) return had.has(`${name ?? ''} ${volumeId}`) ? name : undefined;
     return name ?? (usable.has(volumeId) ? undefined : (byCsi.get(id) ?? byDisk.get(volumeId)));
   };

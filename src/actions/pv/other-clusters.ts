@@ -110,10 +110,16 @@ export function blockedBy(
   };
 }
 
-/** Where some disks of the lost cluster are there, a claim that only another cluster has a disk for must not keep them from coming back. */
-export function mayGiveUp(stop: Planned, foreign: readonly CloudVolume[], { cloud }: Survey): Planned {
+/** Where some disks or snapshots of the lost cluster are there, a claim that only another cluster has a disk for must not keep them from coming back. */
+export function mayGiveUp(
+  stop: Planned,
+  foreign: readonly CloudVolume[],
+  { survey: { cloud }, copied }: { readonly survey: Survey; readonly copied: readonly string[] },
+): Planned {
   const isSure =
-    cloud !== undefined && cloud.volumes.length > 0 && foreign.every((one) => cloud.elsewhere?.includes(one));
+    cloud !== undefined &&
+    cloud.volumes.length + copied.length > 0 &&
+    foreign.every((one) => cloud.elsewhere?.includes(one));
   if (!isSure || stop.effect !== 'blocked') return stop;
   const claims = new Map(foreign.flatMap((one) => claimIn(one) ?? []).map((claim) => [claim.name, claim]));
   const because = `${stop.because}. If the lost cluster had claim ${[...claims.keys()][0] ?? ''}, drctl has found no other disk of it`;

@@ -210,7 +210,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const used = takenTwice(found) ?? usedAlready(found, seen.over);
   if (used) return used;
   const foreign = foreignDisks(found, seen, situation);
-  if (foreign.length > 0) return mayGiveUp(blockedBy(foreign, given, situation), foreign, seen.survey);
+  if (foreign.length > 0) return mayGiveUp(blockedBy(foreign, given, situation), foreign, seen);
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
   if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
   const disks = options.map(({ match, only }) => ({ claim: match.claim, disk: (only?.disk ?? match.own?.cloud)?.id }));

@@ -218,11 +218,11 @@ export function overLines({ name, phase, claim: user }: PvFacts, { claim }: Pick
   // a claim of that name may be on another volume by now
   if (phase !== 'Bound')
     return [
-      `no claim is bound to ${name}. If ${user.namespace}/${user.name} is not to have this disk, free it; the disk stays: ${retainLine(name)} && kubectl delete pv ${name}`,
+      `no claim is bound to ${name}. If ${user.namespace}/${user.name} does not need this disk, free it; the disk stays: ${retainLine(name)} && kubectl delete pv ${name}`,
     ];
   return [
     `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', user.namespace, user.name])}`,
-    `if that claim is not to have this disk, first keep all disks of ${user.namespace}: ${retainAllLine(user.namespace)}`,
+    `if that claim does not need this disk, first keep all disks of ${user.namespace}: ${retainAllLine(user.namespace)}`,
     `then stop its pods, and free the disk, which stays: ${retainLine(name)} && kubectl -n ${user.namespace} delete pvc ${user.name} && kubectl delete pv ${name}`,
   ];
 }

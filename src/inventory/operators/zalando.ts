@@ -19,6 +19,9 @@ export const zalando: Operator = {
   // `enable_owner_references` is off by default; these are the default `cluster_labels` and `cluster_name_label`
   databaseOfSet: (labels) => (labels['application'] === 'spilo' ? labels['cluster-name'] : undefined),
   marksOf,
+  // zalando/postgres-operator#2592, patroni#1507
+  ifMadeEarly:
+    'Patroni may then keep the id of the empty database, and refuse the old data, though its pods are Ready. Look for "system ID mismatch" in their logs. The id is in the annotation initialize of the Endpoints or ConfigMap NAME-config',
   // the settings of the operator say so, and not the resource
   mayArchive: () => true,
   allClaimsOf: (database) =>

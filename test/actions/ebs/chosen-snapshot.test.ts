@@ -38,7 +38,7 @@ it('one snapshot that is chosen for two claims stops the step', async () => {
   const given = { namespace: 'shop', claims: ['a', 'b'], choose: { a: 'snap-1', b: 'snap-1' } };
   const planned = await planIn(ebsRestore, given, { objects: [nodeObject()], snapshots: [takenAt('snap-1', 1)] }, TOLD);
   expect(planned.effect).toBe('blocked');
-  expect(planned.because).toContain('snap-1 is chosen for a and b');
+  expect(planned.because).toContain('snap-1 is chosen for shop/a and shop/b');
 });
 
 it.each([
@@ -60,4 +60,15 @@ it.each([
   const given = { namespace: 'shop', claims: ['files'], choose: { files: 'snap-1' } };
   const planned = await planIn(ebsRestore, given, { objects, snapshots: [takenAt('snap-1', 1)] }, TOLD);
   expect(JSON.stringify(planned).includes('names snap-9')).toBe(isNamed);
+});
+
+it('one snapshot that is chosen in two namespaces stops the step', async () => {
+  const choices = { 'shop/a': 'snap-1', 'blog/a': 'snap-1' };
+  const planned = await planIn(
+    ebsRestore,
+    { namespace: 'shop', claims: ['a'] },
+    { objects: [nodeObject()], snapshots: [takenAt('snap-1', 1)] },
+    { ...TOLD, choices },
+  );
+  expect(planned.because).toContain('snap-1 is chosen for shop/a and blog/a');
 });

@@ -113,7 +113,7 @@ const restored = (id: string, more: Partial<Ec2Volume> = {}) =>
   volume(id, { snapshotId: 'snap-seed', createTime: '2026-11-20T11:00:00Z', ...more });
 
 it.each([
-  ['Bound', '0 volumes have the do-not-delete tag; 1 that a restore has made'],
+  ['Bound', '0 volumes have the do-not-delete tag; not tagged: 1 volume'],
   ['Released', '1 of 1 volumes lack'],
 ])('of a restored disk whose volume is %s, ebs/mark says: %s', async (phase, text) => {
   expect((await plan('held', [restored('vol-0')], volumesIn(phase).slice(0, 1))).because).toContain(text);

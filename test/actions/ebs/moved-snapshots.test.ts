@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { ec2Snapshot, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
-import { blockedBecause, changesIn, planIn } from '../planning.ts';
+import { blockedBecause, changesIn, planIn, SITUATION } from '../planning.ts';
 
 const TOLD = { impactAt: '2026-11-20T10:00:00Z' };
 const taken = (claim: string, more = {}) =>
@@ -32,4 +32,42 @@ test.each([
     planIn(ebsRestore, { namespace: 'shop', claims: ['files'], choose }, { objects: [nodeObject()], snapshots }, TOLD);
   expect(blockedBecause(await plan())).toContain('--choose shop/files=snap-tmp');
   for (const { id } of snapshots) expect(JSON.stringify(changesIn(await plan({ files: id })))).toContain(id);
+});
+
+const GIVEN = { namespace: 'shop', claims: ['files'] };
+const later = { ...taken('tmp'), id: 'snap-later', startTime: '2026-11-20T05:00:00Z' };
+const far = { ...moved, tags: { ...moved.tags, 'kubernetes.io/created-for/pvc/namespace': 'migrate' } };
+const [stale, used] = [ec2VolumeFor('vol-files', 'files'), ec2VolumeFor('vol-tmp', 'tmp')];
+
+test.each([
+  ['both disks are left', [stale, used], [moved], 'vol-tmp'],
+  ['only the stale disk is left', [stale], [moved], 'snap-tmp'],
+  ['only the disk in use is left', [used], [taken('files'), moved], 'vol-tmp'],
+  ['the disk has a later snapshot', [], [moved, later], 'snap-later'],
+  ['its later snapshot has failed', [], [moved, { ...later, state: 'error' }], 'snap-tmp'],
+  ['the disk was made in another namespace', [], [taken('files'), far], 'snap-tmp'],
+])('the newest data of a moved claim is offered if %s', async (_, volumes, snapshots, id) => {
+  expect(
+    blockedBecause(await planIn(ebsRestore, GIVEN, { objects: [nodeObject()], volumes, snapshots }, TOLD)),
+  ).toContain(`--choose shop/files=${id}`);
+});
+
+test.each([
+  ['prod', 'blocked'],
+  ['staging', 'satisfied'],
+])("drctl's own copy of a snapshot of staging, with --lost-cluster %s, is %s", async (name, effect) => {
+  const copy = {
+    ...stale,
+    id: 'vol-copy',
+    snapshotId: 'snap-files',
+    createTime: '2026-11-20T11:00:00Z',
+    tags: { ...stale.tags, 'drctl/step': `${SITUATION.target}/restore` },
+  };
+  const still = {
+    objects: [nodeObject()],
+    volumes: [copy],
+    snapshots: [taken('files', { KubernetesCluster: 'staging' })],
+  };
+  const cluster = { uid: 'uid', servers: [], hasArgocd: false, lost: [name] };
+  expect((await planIn(ebsRestore, GIVEN, still, { ...TOLD, cluster })).effect).toBe(effect);
 });
