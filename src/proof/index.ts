@@ -32,6 +32,7 @@ import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { findingsAmong, deployerFindings } from './deployers.ts';
 import { overwrittenFindings } from './overwritten.ts';
+import { patroniFindings } from './patroni.ts';
 import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
@@ -197,6 +198,7 @@ async function claimsIn(
       ? []
       : await missingFindings({ ...left, since: from, isSaid: since !== undefined }, world.cloud, kube);
   const entered = volumes.filter(({ name, createdAt = '' }) => named.has(name) && isMadeAfter(createdAt, since));
+  const unlisted = entered.filter(({ name }) => !said.volumes.has(name));
   const own = endpoint === 'cluster' ? beforeIn(namespace, before, since) : [];
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
   const young = claims.filter(({ createdAt }) => isMadeAfter(createdAt, since));
@@ -209,11 +211,7 @@ async function claimsIn(
     bare: Map.groupBy(bare, ({ claim }) => claim.name),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
-    byHand: boundByHand(
-      claims,
-      entered.filter(({ name }) => !said.volumes.has(name)),
-      began,
-    ),
+    byHand: boundByHand(claims, unlisted, began),
     successors: await successorsOf(
       disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud),
       volumes.filter(({ phase }) => phase === 'Bound'),
@@ -240,7 +238,8 @@ async function claimsIn(
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const idle = idleMemberFindings(said.operated, place, pods, from);
-  return [gone, missing, await overwrittenFindings(left, from, kube), copied, stuck, idle, stand].flat();
+  const refused = await patroniFindings(said.operated, place, from, kube);
+  return [gone, missing, await overwrittenFindings(left, from, kube), copied, stuck, idle, refused, stand].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

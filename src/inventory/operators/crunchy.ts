@@ -20,6 +20,7 @@ export const crunchy: Operator = {
   marksOf,
   // the operator makes such a claim if it is missing, and starts its member first
   allClaimsOf: (cluster) => [...migratedOf(cluster).keys()].filter((claim) => isData(cluster, claim)),
+  patroniConfigOf: (name) => `${name}-ha-config`,
   siblingsOf,
   groupsOf,
   storageOf,

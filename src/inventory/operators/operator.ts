@@ -43,6 +43,8 @@ export interface Operator {
   readonly mayArchive?: (database: KubeObject) => boolean;
   /** What a person must do beside the claims, where the database was made again on new volumes. Sentences without a last full stop. */
   readonly ifMadeEarly?: string;
+  /** The name of the Endpoints or ConfigMap in which Patroni keeps the id of this database. Absent: it runs no Patroni. */
+  readonly patroniConfigOf?: (database: string) => string;
   /** What the database asks of this claim. Absent, or undefined: only a manifest of the claim tells. */
   readonly storageOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => Storage | undefined;
   /** The name of the member that mounts this claim of the database. The claims of one member have to be in one zone. */

@@ -21,7 +21,8 @@ export const zalando: Operator = {
   marksOf,
   // zalando/postgres-operator#2592, patroni#1507
   ifMadeEarly:
-    'Patroni may then keep the id of the empty database, and refuse the old data, though its pods are Ready. Look for "system ID mismatch" in their logs. The id is in the annotation initialize of the Endpoints or ConfigMap NAME-config',
+    'Patroni may then keep the id of the empty database, and refuse the old data, though its pods are Ready. The last check of the run looks at that id',
+  patroniConfigOf: (name) => `${name}-config`,
   // the settings of the operator say so, and not the resource
   mayArchive: () => true,
   allClaimsOf: (database) =>
