@@ -1,8 +1,10 @@
 import { STEP_TAG } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import { retainLine } from '../model/retain-line.ts';
+import type { CloudVolume } from '../ports/disks.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
+import { clusterNote } from './cluster-note.ts';
 import { choiceOf, formatOf, laterUses, laterUseText } from './dumped-uses.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isProvisioned, isYounger } from './new-volumes.ts';
@@ -44,18 +46,26 @@ export function otherDiskProblems(
 }
 
 /** A dump shows that the claim and this volume have parted. Other rules judge a volume that is new or restored. */
-export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt: string | undefined): Problem[] {
+export function laterUseProblems(
+  own: OwnVolume,
+  claim: ExpectedClaim,
+  impactAt: string | undefined,
+  disks: readonly CloudVolume[] = [],
+): Problem[] {
   const when = impactAt === undefined ? {} : { impactAt };
   const isNew = isNewer(own, when) || (isYounger(own, when) && isProvisioned(own.pv));
   if (!claim.uses || claim.chosen !== undefined || isNew || isRestored(own, impactAt)) return [];
   const name = `${claim.namespace}/${claim.name}`;
   const later = laterUses(name, own, claim.uses, impactAt);
   if (!later[0]) return [];
-  const others = later.filter((one) => one.claim === name);
+  const moved = later.filter((one) => one.claim === name);
+  // claims may be on each other's volumes
+  const [last] = (claim.uses.byClaim.get(name) ?? []).toSorted((a, b) => b.at - a.at || 0);
+  const others = moved.length === 0 && last && last.volume !== own.pv.name ? [last] : moved;
   const lineFor = (volume: string, choice?: string): string =>
     choice === undefined
       ? `if ${volume} is right, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"`
-      : `if ${volume} is right: --choose ${name}=${choice}`;
+      : `if ${volume}${clusterNote(disks.find(({ id }) => id === choice))} is right: --choose ${name}=${choice}`;
   const next =
     others.length > 0 ? others.map((one) => lineFor(one.volume, choiceOf(one))) : [lineFor('another volume')];
   const text = laterUseText(name, own.pv.name, later[0]);
@@ -63,7 +73,7 @@ export function laterUseProblems(own: OwnVolume, claim: ExpectedClaim, impactAt:
     {
       code: 'two-volumes',
       text,
-      next: [...next, `if ${own.pv.name} is right: --choose ${name}=${own.cloud?.id ?? own.pv.name}`],
+      next: [...next, lineFor(own.pv.name, own.cloud?.id ?? own.pv.name)],
     },
   ];
 }

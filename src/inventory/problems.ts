@@ -47,7 +47,7 @@ export function problemsOf(question: Question): Problem[] {
     ...cloud,
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
-    ...laterUseProblems(own, question.claim, question.impactAt),
+    ...laterUseProblems(own, question.claim, question.impactAt, question.survey.cloud?.volumes),
     ...otherFormatProblems(own, question.claim, question.impactAt),
     ...zoneProblems(own, question.survey),
     ...folderProblems(own, question),

@@ -17,6 +17,9 @@ export const BOUND_TAG = 'drctl/bound-to';
 /** drctl's own, on its snapshots. They do not get the tags of the drivers: installers delete what has those when they delete the cluster. */
 export const CLUSTER_TAG = 'drctl/cluster';
 
+/** On a disk that `ebs/restore` has made: the cluster that its snapshot names. It is shown to people, and decides nothing. */
+export const SOURCE_CLUSTER_TAG = 'drctl/source-cluster';
+
 /** drctl's own, for people and for cleaners of unused volumes: this one is being recovered. Its value is `target/step`. */
 export const HOLD_TAG = 'drctl/do-not-delete';
 

@@ -1,3 +1,4 @@
+import { clusterNote } from '../inventory/cluster-note.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { SECOND } from '../inventory/lately.ts';
@@ -104,11 +105,10 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
         return had.filter((one) => ![diskOf(pv), at.sources.get(diskOf(pv))?.disk].includes(diskOf(one))).map(leftNote);
       if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, diskOf(pv), at);
-      const tagged = disk && disk.clusters.length > 0 ? ` (tagged for cluster ${disk.clusters.join(' and ')})` : '';
       const own =
         earlier.length === 0 ? 'its own data' : `the data of ${earlier.join(' or ')}, its volume ${untilText(had)}`;
       // only EC2 tells whether a disk is a copy of another
-      return `; claim ${name} ${disk ? 'does' : 'may'} not have ${own}: a person has chosen ${diskOf(pv)}${tagged}`;
+      return `; claim ${name} ${disk ? 'does' : 'may'} not have ${own}: a person has chosen ${diskOf(pv)}${clusterNote(disk)}`;
     });
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
 }

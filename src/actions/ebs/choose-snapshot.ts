@@ -1,4 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clusterNote } from '../../inventory/cluster-note.ts';
 import { DISK_MADE_TAG, isOfOldVolume } from '../../inventory/copies.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { RECENT } from '../../inventory/lately.ts';
@@ -147,7 +148,7 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
     next: [
       ...strange.slice(0, 1).map((name) => `only if ${name} is the cluster that was lost: --lost-cluster ${name}`),
       ...(cluster?.lost?.length === 1 ? [] : lostClusterLine(disk, several)),
-      ...several.map((one) => `if the snapshot ${dateOf(one)} is right: --choose ${of}=${one.id}`),
+      ...several.map((one) => `if the snapshot ${dateOf(one)}${clusterNote(one)} is right: --choose ${of}=${one.id}`),
       ...(disk
         ? [
             `if the volume is right, made at ${disk.createTime}${disk.clusters.map((name) => ` for cluster ${name}`).join(' and')}: --choose ${of}=${disk.id}`,

@@ -1,4 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clusterNote } from '../../inventory/cluster-note.ts';
 import { isThere } from '../../inventory/disks.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { BOUND_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
@@ -67,7 +68,10 @@ export function askAboutMoved(
           ({ noted: { volumeId, startTime, clusters }, newest }) =>
             `it was on ${volumeId}${clusters.map((name) => ` of cluster ${name}`).join(' and')} at ${startTime.slice(0, 16)}Z. If that disk is right: --choose ${of}=${newest}`,
         ),
-        ...own.map(({ id }) => `the tags of ${id} name this claim. If that is right: --choose ${of}=${id}`),
+        ...own.map(
+          (one) =>
+            `the tags of ${one.id}${clusterNote(one)} name this claim. If that is right: --choose ${of}=${one.id}`,
+        ),
       ],
       guards,
       lasting: true,

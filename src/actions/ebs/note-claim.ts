@@ -10,7 +10,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { MOVED_TAGS } from '../../model/owner-tags.ts';
+import { BOUND_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { diskReads, doubtsOf } from './disks.ts';
@@ -115,7 +115,10 @@ function itemOf({ volume, pv }: Disk, snapshots: readonly CloudSnapshot[], names
   const set = { [MOVED_TAGS.namespace]: namespace, [MOVED_TAGS.name]: name };
   const noting = (kind: 'Volume' | 'Snapshot', one: CloudVolume | CloudSnapshot): Change[] => {
     const noted = claimIn(one);
-    if (noted ? noted.namespace === namespace && noted.name === name : kind === 'Snapshot') return [];
+    const isRight = noted ? noted.namespace === namespace && noted.name === name : kind === 'Snapshot';
+    // it was taken while a wrong claim was on the disk
+    const isDoubted = one.tags[BOUND_TAG] !== undefined && one.tags[MOVED_TAGS.name] === undefined;
+    if (isRight && !isDoubted) return [];
     const before = Object.fromEntries(Object.keys(set).map((key) => [key, one.tags[key] ?? null]));
     return [tagResource({ resource: { kind, id: one.id }, set, before })];
   };

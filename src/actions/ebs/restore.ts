@@ -19,7 +19,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
-import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
+import { DRIVER_MAY_USE, OWNER_TAGS, SOURCE_CLUSTER_TAG, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
@@ -302,8 +302,11 @@ function lookThrough(seen: Seen, situation: Situation) {
   const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen, situation) ?? []);
   const restored = [...used.flatMap((one) => claimIn(one)?.name ?? []), ...others.map(({ claim }) => claim.name)];
   const ofOthers = askAboutSource(others, situation);
+  const sources = [...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])];
+  const disks = new Set(seen.survey.cloud?.volumes.map(({ id }) => id));
+  const newer = [...seen.newer, ...olderText(sources, seen.snapshots)];
   const texts = [
-    ...sinceText([...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])], seen.newer.length > 0),
+    ...sinceText(sources, newer.length > 0 || sources.some(({ volumeId }) => disks.has(volumeId))),
     ...seen.newer,
     ...vanishedText(used, seen.vanished),
     ...archiveText(restored, seen.objects),
@@ -350,6 +353,7 @@ function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation):
     [OWNER_TAGS.namespace]: namespace,
     [OWNER_TAGS.name]: name,
     [STEP_TAG]: situation.address,
+    ...(snapshot.clusters.length > 0 && { [SOURCE_CLUSTER_TAG]: snapshot.clusters.join(' and ') }),
     ...DRIVER_MAY_USE,
   };
   // the same in the plan that was reviewed, another one after the next disaster

@@ -16,9 +16,10 @@ export function rivalsOf(
   doubts: { readonly isUnclear?: boolean; readonly isByHand?: boolean; readonly mayBeEmpty?: boolean } = {},
 ): CloudSnapshot[] {
   const all = snapshots.map(({ snapshot }) => snapshot);
-  const isOfLost = ({ clusters }: Noted): boolean => clusters.some((name) => cluster?.lost?.includes(name));
-  // a standby has used its own disk until now, and that never had the data of the lost cluster
-  const theirs = one.cloud && isOfLost(one.cloud) ? [] : all.filter(isOfLost);
+  const lostIn = ({ clusters }: Noted): string[] => clusters.filter((name) => cluster?.lost?.includes(name));
+  const own = one.cloud ? lostIn(one.cloud) : [];
+  // A standby has used its own disk until now, and that never had the data of the lost cluster. Two lost clusters may each have had this claim.
+  const theirs = all.filter((copy) => lostIn(copy).length > 0 && !lostIn(copy).some((name) => own.includes(name)));
   return newestOfEach([
     ...laterCopies(one, claim, { snapshots: all, impactAt, ...doubts }),
     ...laterCopies(one, claim, { snapshots: theirs, impactAt, isUnclear: true }),

@@ -9,6 +9,9 @@ import { chosenNewText } from './new-claims.ts';
 
 type Matches = readonly Pick<Match, 'claim' | 'own'>[];
 
+/** Two names that are swapped in `from:` show only side by side. */
+const MOVES_SHOWN = 4;
+
 /** What a person should know of the disks before the claims go onto them. Each is a sentence without a full stop. */
 export function doubtsAbout(
   matches: Matches,
@@ -22,6 +25,7 @@ export function doubtsAbout(
       matches.flatMap(({ claim: { namespace, name, from } }) =>
         from === undefined ? [] : `claim ${namespace}/${name} gets the volume of claim ${from}`,
       ),
+      MOVES_SHOWN,
     ),
     ofOlderSnapshotText(matches, snapshots, situation),
   ];
@@ -68,6 +72,7 @@ function ofOlderSnapshotText(
   return firstOf(texts);
 }
 
-function firstOf([first, ...more]: readonly string[]): string | undefined {
-  return first !== undefined && more.length > 0 ? `${first} (and ${more.length} more like it)` : first;
+function firstOf(texts: readonly string[], shown = 1): string | undefined {
+  const more = texts.length > shown ? ` (and ${texts.length - shown} more like it)` : '';
+  return texts.length === 0 ? undefined : `${texts.slice(0, shown).join('; ')}${more}`;
 }

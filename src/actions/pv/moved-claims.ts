@@ -1,5 +1,6 @@
 import { patchObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clusterNote } from '../../inventory/cluster-note.ts';
 import { isThere } from '../../inventory/disks.ts';
 import { isMadeAfter, isReleasedSince } from '../../inventory/lately.ts';
 import { ownerOf } from '../../inventory/match.ts';
@@ -101,6 +102,7 @@ interface Trace {
   readonly time: string;
   /** Those that its tags name. */
   readonly clusters: readonly string[];
+  readonly tags: Readonly<Record<string, string>>;
 }
 
 /** By `namespace/name` of the claim. None without a cloud account. */
@@ -141,7 +143,10 @@ function rivalOf(
     ({ id, disk, time }) =>
       disk !== ec2VolumeIdOf(pv.handle) && isOld(time, impactAt) && (id === disk || time > (pv.createdAt ?? '')),
   );
-  return rival && `${rival.id} has the tags of one of these claims too, and may have later data than ${pv.name}`;
+  return (
+    rival &&
+    `${rival.id}${clusterNote(rival)} has the tags of one of these claims too, and may have later data than ${pv.name}`
+  );
 }
 
 interface Offers {

@@ -1,5 +1,6 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clusterOfData } from '../../inventory/cluster-note.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
@@ -386,7 +387,7 @@ function evidenceOf(found: readonly Found[]): Evidence {
       disk ? `${disk.sizeGiB}Gi` : ((dump && pvFactsOf(dump).capacity) ?? '?'),
       typeof made === 'string' ? '?' : usedAs(made),
       disk?.createTime.replace(/T(\d\d:\d\d).*/, ' $1Z') ?? '?',
-      disk?.clusters.join(' and ') || 'not known',
+      clusterOfData(disk) ?? 'not known',
       match.claim.chosen === undefined ? (dump ? 'the manifests' : 'its tags') : 'your choice',
     ]),
   };

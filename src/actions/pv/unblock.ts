@@ -1,4 +1,5 @@
 import { type Candidate, isNamed, type Problem, type ProblemCode } from '../../inventory/candidate.ts';
+import { clusterText } from '../../inventory/cluster-note.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isWaiting } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -324,9 +325,8 @@ function madeAt({ pv, cloud }: Candidate): string {
 }
 
 function madeText(one: Candidate): string {
-  // without a PersistentVolume only its tags tie a disk to the claim, and another cluster may have a claim of that name
-  const clusters = one.pv ? [] : (one.cloud?.clusters ?? []);
-  const tagged = clusters.length === 0 ? '' : `, tagged for cluster ${clusters.join(' and ')}`;
+  const whose = clusterText(one.cloud);
+  const tagged = whose === undefined ? '' : `, ${whose}`;
   const copy = one.cloud?.snapshotId === undefined ? '' : ` from ${one.cloud.snapshotId}`;
   const used =
     one.pv?.phase === 'Bound'

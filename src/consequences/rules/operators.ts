@@ -41,7 +41,8 @@ export const operators: ConsequenceRule = {
       return doubt(thing, `the controller of ${name} may delete copies of data for this, such as backups`);
     if (is && mayWriteOver(was, is)) return writtenOver(is, view);
     const volumes = volumesOf(thing, view);
-    if (!was && isAdopting(thing, volumes, view)) return [];
+    const adopted = was ? undefined : adoptionOf(thing, volumes, view);
+    if (adopted) return adopted;
     const reserved = was || operatorOf(thing.object) ? [] : reservedFor(thing, view);
     if (reserved.length > 0)
       return asked(
@@ -78,9 +79,19 @@ export function volumesOf(resource: Thing, view: ClusterView): Thing[] {
   return view.all().filter((one) => isData(one) && concerns(resource, one, view));
 }
 
-/** The real operator was seen to take such claims over (test/real/databases.test.ts), and their disks stay whatever it does to them. */
-function isAdopting({ object }: Thing, volumes: readonly Thing[], view: ClusterView): boolean {
-  return operatorOf(object)?.triedWith !== undefined && volumes.every((one) => dataOf(one, view) === 'kept');
+/**
+ * A new database takes over claims whose disks stay, whatever it does to the claims. Nobody is asked where the real operator was seen to do
+ * that (test/real/databases.test.ts). Undefined for anything else.
+ */
+function adoptionOf(database: Thing, volumes: readonly Thing[], view: ClusterView): Reaction[] | undefined {
+  const operator = operatorOf(database.object);
+  if (!operator || !volumes.every((one) => dataOf(one, view) === 'kept')) return undefined;
+  if (operator.triedWith !== undefined) return [];
+  return asked(
+    volumes,
+    (names) =>
+      `${nameOf(database)} should take over ${names}, but drctl was not tried with its operator. The disks stay if a claim is deleted`,
+  );
 }
 
 /** It names a claim where one is there: that is what a person fears for. */

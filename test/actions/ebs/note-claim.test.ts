@@ -65,3 +65,15 @@ it.each([
   const objects = [{ ...pv, metadata: { ...pv.metadata, annotations: { 'drctl/moved-from': 'shop/uploads' } } }];
   expect((await planIn(ebsNoteClaim, { namespace: 'shop' }, { objects, volumes: [disk] })).effect).toBe(effect);
 });
+
+it('ends the doubt about a snapshot that was taken while a wrong claim was on the disk', async () => {
+  const disk = ec2VolumeFor('vol-0', 'files');
+  const tags = { ...disk.tags, 'drctl/bound-to': 'shop/logs' };
+  const snapshots = [
+    ec2Snapshot('snap-crossed', 'vol-0', { tags }),
+    ec2Snapshot('snap-noted', 'vol-0', { tags: { ...tags, ...NOTE } }),
+  ];
+  const still = { objects: [pvObject({ claim: 'shop/files', phase: 'Bound' })], volumes: [disk], snapshots };
+  const planned = await planIn(ebsNoteClaim, { namespace: 'shop' }, still, { choices: { 'shop/files': 'vol-0' } });
+  expect(changesIn(planned).map(({ object }) => object.name)).toEqual(['snap-crossed']);
+});
