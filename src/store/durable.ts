@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { piecesOf } from '../model/digest.ts';
 import { errnoOf, storeError } from './store-errors.ts';
 
 /** Everything here is only its owner's to read: journals name accounts, objects and addresses. */
@@ -66,7 +67,8 @@ function withTemporary(path: string, text: string, place: (temporary: string) =>
   try {
     const handle = fs.openSync(temporary, 'wx', FILE);
     try {
-      fs.writeFileSync(handle, text);
+      // a large plan would be in memory a second time, as bytes
+      for (const piece of piecesOf(text)) fs.writeFileSync(handle, piece);
       fs.fsyncSync(handle);
       place(temporary);
     } finally {

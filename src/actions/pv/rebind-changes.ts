@@ -19,6 +19,12 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import { createObject, patchObject } from '../../changes/index.ts';
 import { BINDING_ANNOTATIONS } from './expected-claims.ts';
 
+// What is the same for every volume is made once: a plan of 10,000 volumes is kept for the whole run (docs/bench.md).
+const IS_RELEASED = { op: 'test', path: '/status/phase', value: 'Released' };
+const REMOVE_UID = { op: 'remove', path: '/spec/claimRef/uid' };
+const REMOVE_VERSION = { op: 'remove', path: '/spec/claimRef/resourceVersion' };
+const USUAL_MARK = markWith('yes');
+
 /**
  * Removes the uid of the deleted claim from the PV, and reserves it for `to` by namespace and name, so that no other claim gets the PV
  * (fact 6). The patch tests uid and phase, because on a Bound PV it would make the live claim Lost (fact 37).
@@ -37,10 +43,9 @@ export function releasePv(pv: PvFacts, to: Pick<ExpectedClaim, 'namespace' | 'na
   patch.push(...mark.tests);
   if (uid !== undefined) {
     patch.push({ op: 'test', path: '/spec/claimRef/uid', value: uid });
-    patch.push({ op: 'test', path: '/status/phase', value: pv.phase === 'Failed' ? 'Failed' : 'Released' });
-    patch.push({ op: 'remove', path: '/spec/claimRef/uid' });
+    patch.push(pv.phase === 'Failed' ? { ...IS_RELEASED, value: 'Failed' } : IS_RELEASED, REMOVE_UID);
   }
-  if (resourceVersion !== undefined) patch.push({ op: 'remove', path: '/spec/claimRef/resourceVersion' });
+  if (resourceVersion !== undefined) patch.push(REMOVE_VERSION);
   patch.push(...mark.removals);
   if (to.namespace !== namespace) patch.push({ op: 'replace', path: '/spec/claimRef/namespace', value: to.namespace });
   if (to.name !== name) patch.push({ op: 'replace', path: '/spec/claimRef/name', value: to.name });
@@ -62,7 +67,11 @@ export function releasePv(pv: PvFacts, to: Pick<ExpectedClaim, 'namespace' | 'na
  * The mark by which Kubernetes says that it chose the PV for a claim itself. It goes with the old claim: left behind, it would say so of
  * the new one.
  */
-function markOf({ boundByController }: PvFacts): {
+function markOf({ boundByController }: PvFacts): typeof USUAL_MARK {
+  return boundByController === 'yes' ? USUAL_MARK : markWith(boundByController);
+}
+
+function markWith(boundByController: string | undefined): {
   readonly tests: readonly Json[];
   readonly removals: readonly Json[];
   readonly before?: { readonly metadata: Json };

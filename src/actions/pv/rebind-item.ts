@@ -52,10 +52,12 @@ export function rebindItem(match: Match, around: ClaimContext): Item | undefined
     ...(lost && match.live ? [giveMarks(match.live, lost, around.situation)] : []),
     ...(marks ? [dropMarks(own.pv, marks, around.situation)] : []),
   ];
-  const changes = [...first, ...then, ...drops, ...around.starts];
+  const changes = first.concat(then, drops, around.starts);
   if (changes.length === 0 && isMade) return undefined;
   const from = newer ? `, now on ${newer.pv.name} (${newer.cloud?.id ?? newer.pv.handle ?? '?'})` : '';
-  const of = `${claim.namespace}/${claim.name} on ${own.pv.name} (${own.pv.handle ?? '?'}, ${own.pv.capacity ?? '?'}, ${own.cloud?.zone ?? own.pv.zone ?? 'no zone'})${from}`;
+  const facts = [own.pv.handle ?? '?', own.pv.capacity ?? '?', own.cloud?.zone ?? own.pv.zone ?? 'no zone'];
+  // V8 keeps each part of a template apart, which takes more memory than a joined text
+  const of = [`${claim.namespace}/${claim.name}`, 'on', own.pv.name, `(${facts.join(', ')})${from}`].join(' ');
   const { ready, wait } = readiness(match, own.pv, first.length + (isMade ? drops.length : 0), then, around);
   // the live view has one line, and the pod that is in the way must fit on it
   const short = wait === around.heldBy ? claim.name : undefined;
