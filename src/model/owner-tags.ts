@@ -17,7 +17,7 @@ export const BOUND_TAG = 'drctl/bound-to';
 /** drctl's own, on its snapshots. They do not get the tags of the drivers: installers delete what has those when they delete the cluster. */
 export const CLUSTER_TAG = 'drctl/cluster';
 
-/** On a disk that `ebs/restore` has made: the cluster that its snapshot names. It is shown to people, and decides nothing. */
+/** On a disk that `ebs/restore` has made, and on its snapshots: the cluster that its data came from. It does not say who uses the disk. */
 export const SOURCE_CLUSTER_TAG = 'drctl/source-cluster';
 
 /** drctl's own, for people and for cleaners of unused volumes: this one is being recovered. Its value is `target/step`. */

@@ -161,12 +161,13 @@ function byTagsAlone(claims: readonly ClaimFacts[], at: Indexed): string {
     const had = (at.before.get(name) ?? []).flatMap((one) => (one.isBoundSince ? [] : diskOf(one)));
     if (disk && [at.dumped.get(name), ...had].includes(disk.id)) return [];
     const isUnsaid = disk?.clusters.length === 0 && disk.madeFor.name !== undefined && !isYoung(disk.createTime, at);
-    return at.since !== undefined && isUnsaid && isSince(pv?.createdAt ?? '', at) ? [disk.id] : [];
+    return at.since !== undefined && isUnsaid && isSince(pv?.createdAt ?? '', at) ? [disk] : [];
   });
   const [first] = found;
   if (first === undefined) return '';
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
-  return `; ${first}${more} ${found.length === 1 ? 'was' : 'were'} known by tags that name no cluster: check that the data is yours`;
+  const how = found.some((disk) => clusterNote(disk) !== '') ? 'alone' : 'that name no cluster';
+  return `; ${first.id}${clusterNote(first)}${more} ${found.length === 1 ? 'was' : 'were'} known by tags ${how}: check that the data is yours`;
 }
 
 /** Somebody has made volume and claim between the disaster and the run. No tag and no manifest shows whether they took the right disk. */

@@ -1,5 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { clusterNote } from '../../inventory/cluster-note.ts';
+import { clusterNote, clusterOfData } from '../../inventory/cluster-note.ts';
 import { DISK_MADE_TAG, isOfOldVolume } from '../../inventory/copies.ts';
 import { isThere, type OwnedSnapshot } from '../../inventory/disks.ts';
 import { RECENT } from '../../inventory/lately.ts';
@@ -121,7 +121,7 @@ export function snapshotTable(title: string, rows: readonly (readonly [ExpectedC
       one.id,
       one.isCopied ? `before ${one.startTime}` : one.startTime,
       one.isCopied ? 'not known' : one.volumeId,
-      one.clusters.join(', ') || 'not said',
+      clusterOfData(one) ?? 'not said',
     ]),
   };
 }

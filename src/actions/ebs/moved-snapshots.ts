@@ -1,6 +1,8 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { clusterNote } from '../../inventory/cluster-note.ts';
 import { isThere } from '../../inventory/disks.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { BOUND_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
@@ -17,18 +19,33 @@ export interface MovedDisk {
   readonly newest: string;
 }
 
-/** Finds such disks for these claims. A disk may have been made in any namespace. */
-export async function movedDisksOf(
-  claims: readonly ExpectedClaim[],
-  cloud: CloudReader,
-  situation: Situation,
-): Promise<MovedDisk[]> {
-  if (claims.length === 0) return [];
+/** The snapshots of any namespace that were taken while their disk had another claim than its tags name. */
+export async function notedBindings(cloud: CloudReader, situation: Situation): Promise<CloudSnapshot[]> {
   // with the note of ebs/note-claim, a person has said whose it is
-  const open = (await cloud.snapshots({ tagged: BOUND_TAG })).filter(
+  return (await cloud.snapshots({ tagged: BOUND_TAG })).filter(
     (one) => one.tags[MOVED_TAGS.name] === undefined && !isOfOtherCluster(one, situation),
   );
-  const byClaim = Map.groupBy(open, ({ tags }) => tags[BOUND_TAG]);
+}
+
+/** The id of the disk that the manifests give a claim. */
+export function dumpedDiskOf({ dumps, dumpedOn = '' }: ExpectedClaim): string | undefined {
+  return ec2VolumeIdOf(dumps?.get(dumpedOn)?.handle);
+}
+
+/** A dump wins over a noted binding if it tells of a later time, or if the note is from after the incident start. */
+export function isOutdated({ startTime }: CloudSnapshot, claim: ExpectedClaim, { impactAt }: Situation): boolean {
+  const uses = claim.uses?.byClaim.get(`${claim.namespace}/${claim.name}`) ?? [];
+  const isLater = uses.some(({ at }) => Number.isFinite(at) && at > Date.parse(startTime));
+  return claim.dumpedOn !== undefined && (isLater || isMadeAfter(startTime, impactAt));
+}
+
+/** Finds such disks for these claims, by what `notedBindings` has read. */
+export async function movedDisksOf(
+  claims: readonly ExpectedClaim[],
+  bindings: readonly CloudSnapshot[],
+  cloud: CloudReader,
+): Promise<MovedDisk[]> {
+  const byClaim = Map.groupBy(bindings, ({ tags }) => tags[BOUND_TAG]);
   const found = claims.flatMap((claim) =>
     newestOfEach(byClaim.get(`${claim.namespace}/${claim.name}`) ?? []).map((noted) => ({ claim, noted })),
   );
@@ -51,13 +68,13 @@ export function askAboutMoved(
   tagged: ReadonlyMap<string, CloudVolume>,
   situation: Situation,
 ): Planned | undefined {
-  for (const [claim, moved] of Map.groupBy(all, (one) => one.claim)) {
-    const disk = tagged.get(claim.name);
-    // a dump wins over tags
-    if ((claim.chosen ?? claim.dumpedOn) !== undefined || moved.every(({ newest }) => newest === disk?.id)) continue;
+  const open = all.filter(({ claim, noted }) => claim.chosen === undefined && !isOutdated(noted, claim, situation));
+  for (const [claim, moved] of Map.groupBy(open, (one) => one.claim)) {
+    const [disk, dumped] = [tagged.get(claim.name), dumpedDiskOf(claim)];
+    if (moved.every(({ noted }) => noted.volumeId === (dumped ?? disk?.id))) continue;
     const { only, several = [] } = choices.find((one) => one.claim.name === claim.name) ?? {};
     const own = [disk ?? only ?? several].flat();
-    const guards = own.length === 0 ? [givingUp(claim)] : [];
+    const guards = own.length === 0 && claim.dumpedOn === undefined ? [givingUp(claim)] : [];
     if (guards.some((guard) => isOverridden(guard, situation))) continue;
     const of = `${claim.namespace}/${claim.name}`;
     return {
@@ -72,6 +89,9 @@ export function askAboutMoved(
           (one) =>
             `the tags of ${one.id}${clusterNote(one)} name this claim. If that is right: --choose ${of}=${one.id}`,
         ),
+        ...(claim.dumpedOn === undefined || own.some(({ id }) => id === dumped)
+          ? []
+          : [`the manifests give it ${claim.dumpedOn}. If that is right: --choose ${of}=${dumped ?? claim.dumpedOn}`]),
       ],
       guards,
       lasting: true,

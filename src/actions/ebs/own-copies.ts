@@ -1,3 +1,4 @@
+import { clustersOfData } from '../../inventory/cluster-note.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudVolume, Noted } from '../../ports/disks.ts';
@@ -25,7 +26,15 @@ export function rehearsedText(
 }
 
 /** Whether a person has named the lost clusters, and the tags name only others. */
-export function isOfOtherCluster({ clusters }: Noted, { cluster }: Pick<Situation, 'cluster'>): boolean {
+export function isOfOtherCluster(
+  { clusters }: Pick<Noted, 'clusters'>,
+  { cluster }: Pick<Situation, 'cluster'>,
+): boolean {
   const lost = cluster?.lost ?? [];
   return lost.length > 0 && clusters.length > 0 && !clusters.some((name) => lost.includes(name));
+}
+
+/** The same for a disk or snapshot that names no cluster itself, and whose data drctl has once copied. */
+export function isCopyOfOtherCluster(one: Noted, situation: Pick<Situation, 'cluster'>): boolean {
+  return one.clusters.length === 0 && isOfOtherCluster({ clusters: clustersOfData(one) }, situation);
 }

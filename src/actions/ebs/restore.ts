@@ -1,4 +1,5 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
+import { sourceTagOf } from '../../inventory/cluster-note.ts';
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { emptyCopies } from '../../inventory/copies.ts';
@@ -19,7 +20,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
-import { DRIVER_MAY_USE, OWNER_TAGS, SOURCE_CLUSTER_TAG, STEP_TAG } from '../../model/owner-tags.ts';
+import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
@@ -40,7 +41,7 @@ import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
-import { askAboutMoved, type MovedDisk, movedDisksOf } from './moved-snapshots.ts';
+import { askAboutMoved, type MovedDisk, movedDisksOf, notedBindings } from './moved-snapshots.ts';
 import { onceOnly, waitForNew } from './new-disks.ts';
 import { disksIn, oldDisksIn, undecided, withoutOldVolume } from './old-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
@@ -64,6 +65,7 @@ import {
 import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { archiveText, expiryText, lateText, membersText, olderText, sinceText, unsaidText } from './snapshot-notes.ts';
+import { askAboutStrangers } from './strangers-data.ts';
 import { type Vanished, vanishedIn, vanishedText } from './vanished-snapshots.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
@@ -83,6 +85,8 @@ interface Seen extends OthersSeen {
   /** As `besideChosen` gives them. */
   readonly newer: readonly string[];
   readonly byHand: readonly MovedDisk[];
+  /** As `notedBindings` gives them. */
+  readonly bindings: readonly CloudSnapshot[];
   readonly vanished: readonly Vanished[];
   /** The manifests of the namespace, then its workloads. */
   readonly objects: readonly KubeObject[];
@@ -143,7 +147,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     targetTime(world),
   );
-  const byHand = seen.cloud ? await movedDisksOf(open, world.cloud, situation) : [];
+  const bindings = seen.cloud && open.length > 0 ? await notedBindings(world.cloud, situation) : [];
+  const byHand = await movedDisksOf(open, bindings, world.cloud);
   const untagged = seen.cloud
     ? await untaggedSnapshots(
         given.namespace,
@@ -174,7 +179,19 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const others = await observeOthers(claims, { survey: seen, pvs }, world.cloud, situation);
   const newer = seen.cloud ? await besideChosen(claims, world.cloud) : [];
   const vanished = all[0] ? await vanishedIn(given.namespace, [...objects, ...(live ?? [])], world.cloud) : [];
-  const found = { ...others, newer, vanished, byHand, snapshots: all, moved, holders, copies, orphans, short };
+  const found = {
+    ...others,
+    newer,
+    vanished,
+    byHand,
+    bindings,
+    snapshots: all,
+    moved,
+    holders,
+    copies,
+    orphans,
+    short,
+  };
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
@@ -189,6 +206,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const doubted =
     askWhichHolder(seen.holders) ??
     askAboutMoved(seen.byHand, choices, oldDisksIn(seen.survey, situation), situation) ??
+    askAboutStrangers(seen, choices, situation) ??
     blockedByOrphans(choices, seen, situation) ??
     askAboutLate(choices, isGone, situation) ??
     (unclear.length === 0 ? ofOthers : undefined);
@@ -353,7 +371,7 @@ function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation):
     [OWNER_TAGS.namespace]: namespace,
     [OWNER_TAGS.name]: name,
     [STEP_TAG]: situation.address,
-    ...(snapshot.clusters.length > 0 && { [SOURCE_CLUSTER_TAG]: snapshot.clusters.join(' and ') }),
+    ...sourceTagOf(snapshot),
     ...DRIVER_MAY_USE,
   };
   // the same in the plan that was reviewed, another one after the next disaster

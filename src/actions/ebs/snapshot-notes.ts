@@ -1,3 +1,4 @@
+import { clusterNote } from '../../inventory/cluster-note.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { counted } from '../../model/counted.ts';
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
@@ -40,9 +41,9 @@ export function unsaidText(used: readonly CloudSnapshot[]): string[] {
   const [first] = unsaid;
   if (!first) return [];
   const more = unsaid.length === 1 ? '' : ` and ${unsaid.length - 1} more`;
-  return [
-    `No tag names the cluster of ${first.id}${more}. If others use this account, make sure that none of them has such a claim`,
-  ];
+  const note = clusterNote(first);
+  const what = note === '' ? `the cluster of ${first.id}` : `the last user of ${first.id}${note}`;
+  return [`No tag names ${what}${more}. If others use this account, make sure that none of them has such a claim`];
 }
 
 /** What is lost with these snapshots. Of a copy, EC2 tells only when it was copied. `mayBeLeft`: another disk or snapshot may still have it. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sourceTagOf } from '../../inventory/cluster-note.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { DISK_MADE_TAG } from '../../inventory/copies.ts';
 import {
@@ -246,6 +247,7 @@ function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, s
     ...(bound !== undefined && bound !== tagged && { [BOUND_TAG]: bound }),
     ...(claim && { [OWNER_TAGS.namespace]: claim.namespace, [OWNER_TAGS.name]: claim.name }),
     ...(cluster !== undefined && others.length === 0 && { [CLUSTER_TAG]: cluster }),
+    ...(cluster === undefined && sourceTagOf(volume)),
     [DISK_MADE_TAG]: volume.createTime,
   };
 }

@@ -1,4 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clusterText } from '../../inventory/cluster-note.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -24,6 +25,8 @@ export function askWhich(
     const madeAt = cloud?.createTime ?? (pv ?? dump)?.createdAt ?? '';
     const facts = [
       madeAt === '' ? [] : `made ${madeAt.slice(0, 16)}Z`,
+      cloud?.snapshotId === undefined ? [] : `from ${cloud.snapshotId}`,
+      clusterText(cloud) ?? [],
       isMadeAfter(madeAt, situation.impactAt) ? 'NEW, it may lack the data' : [],
       cloud?.attachments.flatMap(({ state, instance }) => (state === 'attached' ? `attached to ${instance}` : [])) ??
         [],

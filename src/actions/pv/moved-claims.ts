@@ -49,6 +49,7 @@ export async function withEarlierVolumes(
   }
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
   const byClaim = Map.groupBy(pvs, ({ claim }) => `${claim?.namespace ?? ''}/${claim?.name ?? ''}`);
+  const byOrigin = Map.groupBy(pvs, ({ movedFrom }) => movedFrom);
   const traces = await tracesOf([...earlier.values(), ...claims.map(labelOf)], world);
   const disks = new Map(pvs.map(({ name, handle }) => [name, ec2VolumeIdOf(handle)]));
   const used = new Set(disks.values());
@@ -79,7 +80,9 @@ export async function withEarlierVolumes(
     if (only && doubt === undefined) return { ...claim, from, chosen: only.name };
     const because = `${labelOf(claim)} is to get the volume of ${from}, but ${doubt ?? ''}`;
     const bare = tagged.filter(({ id }) => !used.has(id));
-    doubts.push(askWhich(claim, because, { earlier: all, own: rest, bare }, impactAt));
+    // an earlier `from:` may have given it to a wrong claim
+    const taken = (byOrigin.get(from) ?? []).filter((pv) => !all.includes(pv));
+    doubts.push(askWhich(claim, because, { earlier: [...all, ...taken], own: rest, bare }, impactAt));
     return claim;
   });
   const [unclear] = doubts;

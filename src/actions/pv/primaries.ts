@@ -1,6 +1,6 @@
 import { textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
+import { isMadeAfter, RECENT } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
@@ -19,7 +19,7 @@ export interface Adopted {
   readonly adoption: Adoption;
   readonly claims: readonly string[];
   readonly members: readonly string[];
-  /** How many more members its manifest asks for, or a dump shows. Any of them may have been the primary. */
+  /** How many more members its manifest asks for, or a dump or recent snapshots show. Any of them may have been the primary. */
   readonly missing: number;
   /** Members without a volume of which there are snapshots. */
   readonly copied: readonly string[];
@@ -70,6 +70,7 @@ export function adoptedOf(known: Known): Adopted[] {
       const isAbsent = (one: string): boolean =>
         isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one);
       const dumped = known.dumped?.filter(isAbsent) ?? [];
+      const recent = lastCopied(known, (claim) => isOf(name, claim, operator)).filter(isAbsent);
       const found = {
         dumped,
         name,
@@ -77,7 +78,7 @@ export function adoptedOf(known: Known): Adopted[] {
         adoption,
         claims: claims.map((claim) => claim.name),
         members,
-        missing: Math.max(dumped.length, ...own.map((one) => missingMembersOf(one, members))),
+        missing: Math.max(dumped.length, recent.length, ...own.map((one) => missingMembersOf(one, members))),
         copied: [...(known.copied?.keys() ?? [])].filter(isAbsent),
         by: 'nobody',
       };
@@ -155,6 +156,13 @@ function copiedLast(
   const isRecent = ([claim, at]: readonly [string, string]): boolean =>
     members.includes(claim) && Date.parse(newest?.[1] ?? '') - Date.parse(at) < ONE_ROUND;
   return newest && !own.some(isRecent) ? newest[0] : undefined;
+}
+
+/** Claims that were copied in the last days of a database. A schedule also copies a disk that nobody uses, so any of them may have had the data. */
+function lastCopied({ copied = new Map<string, string>() }: Known, isOwn: (claim: string) => boolean): string[] {
+  const own = [...copied].filter(([claim, at]) => isOwn(claim) && at !== UNDATED);
+  const newest = Math.max(...own.map(([, at]) => Date.parse(at)));
+  return own.flatMap(([claim, at]) => (newest - Date.parse(at) < RECENT ? claim : []));
 }
 
 /** A schedule takes the snapshots of all members within this many milliseconds. */

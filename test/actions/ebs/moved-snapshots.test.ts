@@ -71,3 +71,60 @@ test.each([
   const cluster = { uid: 'uid', servers: [], hasArgocd: false, lost: [name] };
   expect((await planIn(ebsRestore, GIVEN, still, { ...TOLD, cluster })).effect).toBe(effect);
 });
+
+const dumpOf = (claim: string, handle: string, phaseSince: string) => [
+  {
+    path: '/m/pv.yaml',
+    text: JSON.stringify(pvObject({ claim: `shop/${claim}`, handle, phase: 'Bound', phaseSince })),
+  },
+];
+const [EARLIER, LATER] = ['2026-11-01T00:00:00Z', '2026-11-20T06:00:00Z'];
+
+test.each([
+  ['files', 'vol-files', EARLIER, 'blocked'],
+  ['files', 'vol-files', LATER, 'satisfied'],
+  ['files', 'vol-tmp', EARLIER, 'satisfied'],
+  ['tmp', 'vol-tmp', EARLIER, 'blocked'],
+  ['tmp', 'vol-tmp', LATER, 'satisfied'],
+])('beside the note, a dump has claim %s on %s since %s: %s', async (claim, disk, time, effect) => {
+  const still = { volumes: [stale, used], snapshots: [moved], files: dumpOf(claim, disk, time) };
+  const given = { namespace: 'shop', claims: [claim], manifests: '/m' };
+  expect((await planIn(ebsRestore, given, still, TOLD)).effect).toBe(effect);
+});
+
+test.each([
+  ['its disk', [used], [moved], 'vol-tmp'],
+  ['a later snapshot without the note', [], [moved, later], 'snap-later'],
+])('the claim that gave its disk away does not get %s unasked', async (_, volumes, snapshots, id) => {
+  const still = { objects: [nodeObject()], volumes, snapshots };
+  const plan = (choose = {}) => planIn(ebsRestore, { namespace: 'shop', claims: ['tmp'], choose }, still, TOLD);
+  expect(blockedBecause(await plan())).toContain(`${id} may not have the data of claim shop/tmp`);
+  expect((await plan({ tmp: id })).effect).not.toBe('blocked');
+});
+
+const COPIED = { 'drctl/source-cluster': 'staging' };
+const copied = { ...stale, tags: { ...stale.tags, ...COPIED } };
+
+test.each([
+  ['disk', { volumes: [copied] }],
+  ['snapshot', { snapshots: [taken('files', COPIED)] }],
+])('an old %s with data from staging is taken only if that cluster is named', async (_, left) => {
+  const plan = (...lost: string[]) =>
+    planIn(
+      ebsRestore,
+      GIVEN,
+      { objects: [nodeObject()], ...left },
+      { ...TOLD, cluster: { uid: 'uid', servers: [], hasArgocd: false, lost } },
+    );
+  expect(blockedBecause(await plan('prod'))).toContain('copied from cluster staging');
+  expect((await plan('prod', 'staging')).effect).not.toBe('blocked');
+});
+
+test('each further copy keeps the cluster that its data came from', async () => {
+  const objects = [pvObject({ claim: 'shop/files', handle: 'vol-files', phase: 'Bound' })];
+  for (const planned of [
+    await planIn(ebsSnapshot, { namespace: 'shop' }, { objects, volumes: [copied] }),
+    await planIn(ebsRestore, GIVEN, { objects: [nodeObject()], snapshots: [taken('files', COPIED)] }, TOLD),
+  ])
+    expect(JSON.stringify(changesIn(planned))).toContain('"drctl/source-cluster":"staging"');
+});

@@ -10,8 +10,8 @@ import { planIn } from '../planning.ts';
 it.each([
   ['a member without a volume has the only snapshot', { 'orders-4': '03:00' }, 'blocked'],
   ['its snapshot is much newer', { 'orders-1': '01:00', 'orders-4': '03:00' }, 'blocked'],
-  ['both are of one round', { 'orders-1': '03:00', 'orders-4': '03:01' }, 'changes'],
-  ['it was replaced earlier', { 'orders-1': '03:00', 'orders-4': '01:00' }, 'changes'],
+  ['both are of one round', { 'orders-1': '03:00', 'orders-4': '03:01' }, 'blocked'],
+  ['the other one had a disk hours ago', { 'orders-1': '03:00', 'orders-4': '01:00' }, 'blocked'],
   ['its snapshot is from after the incident start', { 'orders-4': '11:00' }, 'changes'],
   ['it is of another database', { 'users-4': '03:00' }, 'changes'],
 ])('one member of CloudNativePG has a volume, and %s', async (_, times, effect) => {

@@ -1,0 +1,75 @@
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { clustersOfData } from '../../inventory/cluster-note.ts';
+import { isMadeAfter } from '../../inventory/lately.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import type { Planned, Situation } from '../../model/action.ts';
+import { BOUND_TAG } from '../../model/owner-tags.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import type { Choice } from './choose-snapshot.ts';
+import { dumpedDiskOf, isOutdated } from './moved-snapshots.ts';
+import { oldDisksIn, withoutOldVolume } from './old-disks.ts';
+import { isCopyOfOtherCluster } from './own-copies.ts';
+
+interface Seen {
+  readonly survey: Survey;
+  readonly expected: readonly ExpectedClaim[];
+  /** As `notedBindings` gives them. */
+  readonly bindings: readonly CloudSnapshot[];
+}
+
+/**
+ * Tags or a dump lead a claim to a disk or a snapshot, and a note of drctl says that this has the data of another claim or cluster.
+ * Blocked until a person chooses.
+ */
+export function askAboutStrangers(
+  { survey, expected, bindings }: Seen,
+  choices: readonly Choice[],
+  situation: Situation,
+): Planned | undefined {
+  const disks = oldDisksIn(survey, situation);
+  const snapshots = new Map(choices.map(({ claim, only }) => [claim.name, only]));
+  // a wrong binding during this recovery does not change whose disk it was
+  const before = bindings.filter(({ isCopied, startTime }) => !isCopied && !isMadeAfter(startTime, situation.impactAt));
+  const byDisk = Map.groupBy(before, ({ volumeId }) => volumeId);
+  for (const claim of withoutOldVolume(expected, survey, situation)) {
+    if (claim.chosen !== undefined) continue;
+    const of = `${claim.namespace}/${claim.name}`;
+    const [snapshot, disk, dumped] = [snapshots.get(claim.name), disks.get(claim.name), dumpedDiskOf(claim)];
+    const id = snapshot?.volumeId ?? dumped ?? disk?.id ?? '';
+    const [last] = (byDisk.get(id) ?? []).toSorted((a, b) => b.startTime.localeCompare(a.startTime));
+    if (last && last.tags[BOUND_TAG] !== of && !isOutdated(last, claim, situation))
+      return ofOtherClaim(of, snapshot?.id ?? id, last);
+    const source = snapshot ?? disk;
+    if (source && id !== dumped && isCopyOfOtherCluster(source, situation))
+      return ofOtherCluster(of, source, situation);
+  }
+  return undefined;
+}
+
+function ofOtherClaim(of: string, id: string, { tags, volumeId, startTime }: CloudSnapshot): Planned {
+  const other = tags[BOUND_TAG] ?? '';
+  return asked(of, id, `drctl has seen claim ${other} on ${volumeId} at ${startTime.slice(0, 16)}Z`, [
+    'if it belongs to that claim, recover that one first, in a run without this claim. drctl then notes whose disk it is',
+  ]);
+}
+
+function ofOtherCluster(of: string, source: CloudVolume | CloudSnapshot, { cluster }: Situation): Planned {
+  const names = clustersOfData(source);
+  const flags = [...(cluster?.lost ?? []), ...names].map((name) => `--lost-cluster ${name}`).join(' ');
+  return asked(of, source.id, `its data was copied from cluster ${names.join(' and ')}`, [
+    `only if your cluster had taken over the data of ${names.join(' and ')}, and that is gone too: ${flags}`,
+  ]);
+}
+
+function asked(of: string, id: string, why: string, more: readonly string[]): Planned {
+  return {
+    effect: 'blocked',
+    because: `${id} may not have the data of claim ${of}: ${why}`,
+    next: [
+      `if you know another disk or snapshot of this claim: --choose ${of}=ID`,
+      `if ${id} is right: --choose ${of}=${id}`,
+      ...more,
+    ],
+    lasting: true,
+  };
+}
