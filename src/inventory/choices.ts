@@ -4,20 +4,20 @@ import { namesOfVolume } from './volume-handle.ts';
 
 type Choices = Situation['choices'];
 
-/** Of `shop/data-0: vol-1`, in namespace shop: `data-0: vol-1`. */
+/** Of `shop/data-0: vol-1`, in namespace shop: `data-0: vol-1`. Sorted, because the journal does not keep the order in which they were typed. */
 export function choicesIn(namespace: string, choices: Choices = {}): Record<string, string> {
   const lead = `${namespace}/`;
   return Object.fromEntries(
-    Object.entries(choices).flatMap(([claim, volume]) =>
-      claim.startsWith(lead) ? [[claim.slice(lead.length), volume]] : [],
-    ),
+    Object.entries(choices)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .flatMap(([claim, volume]) => (claim.startsWith(lead) ? [[claim.slice(lead.length), volume]] : [])),
   );
 }
 
 /** Whether a person has chosen this volume for a claim of the namespace, whatever claim it is of. */
-export function isChosenFor(namespace: string | undefined, pv: PvFacts, choices: Choices): boolean {
+export function isChosenFor(namespace: string | undefined, pv: PvFacts, choices: Choices = {}): boolean {
   return (
     namespace !== undefined &&
-    Object.values(choicesIn(namespace, choices)).some((one) => namesOfVolume(pv).includes(one))
+    Object.entries(choices).some(([claim, one]) => claim.startsWith(`${namespace}/`) && namesOfVolume(pv).includes(one))
   );
 }

@@ -1,3 +1,4 @@
+import type { CloudReader, CloudSnapshot } from '../ports/disks.ts';
 import { isForbidden, type KubeObject, type KubeReader } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter } from './lately.ts';
@@ -106,4 +107,14 @@ export function claimsByContent(objects: readonly KubeObject[]): Map<string, { n
       [...claimsOfContents(namespace, own)].map(([id, name]) => [id, { namespace, name }] as const),
     ),
   );
+}
+
+/** The snapshots in the cloud that contents of this namespace name. They may have no tags. None where contents may not be listed. */
+export async function snapshotsOfContents(
+  namespace: string,
+  kube: KubeReader,
+  cloud: CloudReader,
+): Promise<readonly CloudSnapshot[]> {
+  const ids = [...contentsOf(namespace, (await csiObjects(namespace, kube)) ?? []).keys()];
+  return ids.length === 0 ? [] : cloud.snapshots({ ids });
 }

@@ -37,7 +37,7 @@ import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
-import { beforeIn, vanishedFindings } from './volumes-before.ts';
+import { beforeIn, crossedFindings, vanishedFindings } from './volumes-before.ts';
 import { withoutPods } from './without-pods.ts';
 import {
   hasClaim,
@@ -203,6 +203,8 @@ async function claimsIn(
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
   const young = claims.filter(({ createdAt }) => isMadeAfter(createdAt, since));
   const rebound = boundByHand(young, volumes, began);
+  const taken = disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud);
+  const bound = volumes.filter(({ phase }) => phase === 'Bound');
   const stand = claimFindings({
     ...place,
     scratch: found.flatMap(({ scratch }) => scratch ?? []),
@@ -212,12 +214,7 @@ async function claimsIn(
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
     byHand: boundByHand(claims, unlisted, began),
-    successors: await successorsOf(
-      disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud),
-      volumes.filter(({ phase }) => phase === 'Bound'),
-      world.cloud,
-      since,
-    ),
+    successors: await successorsOf(taken, bound, world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),
     dumped: dumpedDisksOf(namespace, said),
     dumps: said.volumes,
@@ -239,7 +236,9 @@ async function claimsIn(
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const idle = idleMemberFindings(said.operated, place, pods, from);
   const refused = await patroniFindings(said.operated, place, from, kube);
-  return [gone, missing, await overwrittenFindings(left, from, kube), copied, stuck, idle, refused, stand].flat();
+  const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
+  const overwritten = await overwrittenFindings(left, from, kube);
+  return [gone, missing, overwritten, copied, stuck, idle, refused, stand, crossed].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -4,9 +4,10 @@ import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
 import { CANNOT_SEE, type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { diskOf } from './ground.ts';
 
 /**
- * The volumes that were in use until the disaster. A run writes them down, because one that is deleted later may leave no trace.
+ * The volumes that are in use, or were until the disaster. A run writes them down, because one that is deleted later may leave no trace.
  * `since` is the incident start, RFC 3339. Undefined where they cannot be read: protection does not wait for this list.
  */
 export async function volumesBefore(world: ReadWorld, since: string | undefined): Promise<VolumeBefore[] | undefined> {
@@ -15,7 +16,7 @@ export async function volumesBefore(world: ReadWorld, since: string | undefined)
     const found = await world.kube('cluster').facts('v1', 'PersistentVolume', {}, (object) => {
       const pv = pvFactsOf(object);
       const { name, handle, claim, phase, createdAt, phaseSince } = pv;
-      const wasUsed = !isMadeAfter(createdAt, since) && (phase === 'Bound' || isReleasedSince(pv, when));
+      const wasUsed = phase === 'Bound' || (!isMadeAfter(createdAt, since) && isReleasedSince(pv, when));
       const times = { phase, ...definedOf({ createdAt, phaseSince }) };
       return claim && wasUsed
         ? [{ name, handle, namespace: claim.namespace, claim: claim.name, policy: pv.policy, times }]
@@ -61,6 +62,32 @@ export function vanishedFindings(
       text: `Claim ${namespace}/${claim} is not back, and its PersistentVolume ${name} was deleted after this run began${handle === undefined ? '' : `. Its disk was ${handle}`}`,
       look: `kubectl get events -A --field-selector involvedObject.name=${name}`,
     }));
+}
+
+/** Disks that a claim got by mistake after the incident start, and that another one has now. `all` are as the run wrote them down. */
+export function crossedFindings(
+  all: readonly VolumeBefore[],
+  { namespace, volumes }: Now,
+  since: string | undefined,
+): Finding[] {
+  const late = all.filter(
+    ({ times }) => times?.phase === 'Bound' && isMadeAfter(times.phaseSince ?? times.createdAt, since),
+  );
+  if (late.length === 0) return [];
+  const users = new Map(
+    volumes.flatMap((pv) =>
+      pv.phase === 'Bound' && pv.claim?.namespace === namespace ? [[diskOf(pv), pv.claim.name]] : [],
+    ),
+  );
+  const [first, ...more] = late.flatMap((one) => {
+    const user = users.get(diskOf(one));
+    if (user === undefined || (one.namespace === namespace && one.claim === user)) return [];
+    return `When this run began, claim ${one.namespace}/${one.claim} was on ${diskOf(one)}, which ${user} has now`;
+  });
+  if (first === undefined) return [];
+  const others = more.length > 0 ? ` (and ${more.length} more like it)` : '';
+  const text = `${first}${others}. Its pods may have changed that data`;
+  return [{ state: 'ok', text, exchanged: text }];
 }
 
 /** Until when a claim is known to have had these volumes. */

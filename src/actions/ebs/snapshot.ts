@@ -23,7 +23,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { CHANGE_TAG, snapshotVolume } from '../../changes/index.ts';
-import { snapshotSourcesIn } from '../../inventory/volume-snapshots.ts';
+import { snapshotSourcesIn, snapshotsOfContents } from '../../inventory/volume-snapshots.ts';
 import {
   diskReads,
   doubtsEvidence,
@@ -126,7 +126,8 @@ async function snapshotsLeft(
   const others = named.length === 0 ? [] : await world.cloud.snapshots({ from: named });
   const ids = Object.values(choicesIn(namespace, situation.choices)).filter((one) => one.startsWith('snap-'));
   const chosen = ids.length === 0 ? [] : await world.cloud.snapshots({ ids });
-  return new Set([...tagged.map(({ snapshot }) => snapshot), ...others, ...chosen].map(({ id }) => id)).size;
+  const byCsi = await snapshotsOfContents(namespace, world.kube(situation.endpoint), world.cloud);
+  return new Set([...tagged.map(({ snapshot }) => snapshot), ...byCsi, ...others, ...chosen].map(({ id }) => id)).size;
 }
 
 async function withNamed(

@@ -19,15 +19,23 @@ export function unseenText(found: readonly { readonly bare: Bare }[]): string | 
 }
 
 /** pv/rebuild writes policy Retain. A manifest that is no dump will be applied again, and then sets its own. */
-export function otherPolicyText(found: readonly { readonly bare: Bare }[]): string | undefined {
-  const [first, ...more] = found.flatMap(({ bare: { dump } }) => {
+export function otherPolicyText(dumps: readonly (KubeObject | undefined)[]): string | undefined {
+  const [first, ...more] = dumps.flatMap((dump) => {
     const policy = textAt(dump, 'spec', 'persistentVolumeReclaimPolicy') ?? 'Retain';
     const isWritten = dump && !dump.metadata.creationTimestamp && !textAt(dump, 'status', 'phase');
     return isWritten && policy !== 'Retain' ? { name: dump.metadata.name, policy } : [];
   });
   if (!first) return undefined;
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more volume')})`;
-  return `${first.name} gets policy Retain, but the next apply of its manifest sets ${first.policy}. Write persistentVolumeReclaimPolicy: Retain there${others}`;
+  return `the next apply of the manifest of ${first.name}${others} sets policy ${first.policy}, until you write persistentVolumeReclaimPolicy: Retain there`;
+}
+
+/** The manifests of those volumes that drctl has made. pv/retain tells of the ones that somebody else has applied. */
+export function rebuiltAmong(manifests: readonly KubeObject[], volumes: readonly PvFacts[]): KubeObject[] {
+  const names = new Set(
+    volumes.flatMap(({ name, policy, writtenBack }) => (policy === 'Retain' && !writtenBack ? name : [])),
+  );
+  return manifests.filter(({ kind, metadata }) => kind === 'PersistentVolume' && names.has(metadata.name));
 }
 
 /** EKS Auto Mode has a driver of its own. Its nodes cannot attach a volume that names the usual one, nor the other way round. */

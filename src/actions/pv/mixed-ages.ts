@@ -62,8 +62,8 @@ export function mixedAges(namespace: string, seen: Seen, situation: Situation): 
     }
     // the last screen repeats this, and kube/apply lets a person leave a member out in between
     const { groupsOf, turnOf } = operatorOf(database) ?? {};
-    const unless = groupsOf && turnOf ? '. A member that you leave out does no such harm' : '';
-    warnings.push(...(conflicts.length > 0 ? [`${because}${unless}`] : databaseWarning(database, own, here)));
+    const unless = groupsOf && turnOf ? 'This holds only while no member is left out: ' : '';
+    warnings.push(...(conflicts.length > 0 ? [`${unless}${because}`] : databaseWarning(database, own, here)));
   }
   return { warnings: [...new Set([...warnings, ...setWarnings(here, ages)])] };
 }

@@ -1,6 +1,5 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { clusterOfData } from '../../inventory/cluster-note.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
@@ -25,7 +24,7 @@ import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { dumpedMembers } from './dumped-members.ts';
-import { otherDriverText, otherPolicyText, unclaimedText, unseenText } from './dump-notes.ts';
+import { otherDriverText, otherPolicyText, rebuiltAmong, unclaimedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { originalsOf } from './originals.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
@@ -52,6 +51,7 @@ import {
 } from './living-cluster.ts';
 import { blockedBy, copiedClaims, isOfGivenUp, mayGiveUp, passedDisksText, taggedClaims } from './other-clusters.ts';
 import { askAboutPassedMember } from './passed-members.ts';
+import { evidenceOf, type Found } from './rebuild-table.ts';
 import { askAboutCopy, replacementsIn } from './replaced-disks.ts';
 import {
   claimsBeside,
@@ -181,13 +181,6 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   };
 }
 
-interface Found {
-  readonly match: Match;
-  readonly bare: Bare;
-  /** The PersistentVolume, or what nobody says of it. */
-  readonly made: KubeObject | string;
-}
-
 function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const when = {
     newClaims: 'replace' as const,
@@ -224,12 +217,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   );
   const inUse = [...found.map(({ bare }) => volumeIn(bare)), ...seen.over.map(({ handle }) => handle)];
   const unclaimed = isWhole(given) ? unclaimedText(seen.dumped, seen.manifests, inUse, given.namespace) : undefined;
+  const policy = otherPolicyText(rebuiltAmong(seen.manifests, seen.survey.volumes));
+  const notes = mindOf(passedDisksText(seen, situation), moved, unclaimed, policy);
   if (found.length === 0)
-    return {
-      effect: 'satisfied',
-      because: `no disk of ${given.namespace} waits for a PersistentVolume`,
-      ...mindOf(passedDisksText(seen, situation), moved, unclaimed),
-    };
+    return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume`, ...notes };
   // a claim that is Pending takes its volume at once, before pv/rebind has looked
   const stop =
     blockedByLife(seen.used, situation) ?? blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation);
@@ -257,7 +248,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       moved,
       unclaimed,
       unseenText(found),
-      otherPolicyText(found),
+      otherPolicyText(found.map(({ bare }) => bare.dump)),
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
       unplacedText(given.namespace, new Map(places), seen.manifests, seen.survey.nodes),
@@ -375,26 +366,4 @@ function itemOf({ claim }: Match, manifest: KubeObject, { endpoint }: Situation)
   const { handle = '?' } = pvFactsOf(manifest);
   const because = `${handle}, reserved for claim ${of}`;
   return { key: claim.name, changes: [createObject({ endpoint, manifest, because })], ready: 1, because };
-}
-
-function evidenceOf(found: readonly Found[]): Evidence {
-  return {
-    title: 'Disks without a PersistentVolume. Nothing tells when they were last used',
-    columns: ['claim', 'volume', 'size', 'used as', 'made', 'cluster', 'known by'],
-    rows: found.map(({ match, made, bare: { disk, dump } }) => [
-      match.claim.name,
-      disk?.id ?? (dump && pvFactsOf(dump).handle) ?? '?',
-      disk ? `${disk.sizeGiB}Gi` : ((dump && pvFactsOf(dump).capacity) ?? '?'),
-      typeof made === 'string' ? '?' : usedAs(made),
-      disk?.createTime.replace(/T(\d\d:\d\d).*/, ' $1Z') ?? '?',
-      clusterOfData(disk) ?? 'not known',
-      match.claim.chosen === undefined ? (dump ? 'the manifests' : 'its tags') : 'your choice',
-    ]),
-  };
-}
-
-/** A person may know that it was otherwise: a disk with no filesystem is formatted where one is asked for. */
-function usedAs(manifest: KubeObject): string {
-  const { volumeMode, fsType } = pvFactsOf(manifest);
-  return volumeMode === 'Block' ? 'block device' : (fsType ?? 'filesystem');
 }

@@ -52,6 +52,17 @@ export function remakeLines(match: Match, condition: string, wrong: string): str
   ];
 }
 
+/** After a move to another driver, the earlier PersistentVolume may be left on the disk. pv/rebuild makes no second one there. */
+export function twinLines({ claim: { dumps, dumpedOn = '', chosen }, candidates }: Match): string[] {
+  const dump = dumps?.get(chosen ?? '') ?? dumps?.get(dumpedOn);
+  if (dump?.handle === undefined || candidates.some(({ pv }) => pv?.name === dump.name)) return [];
+  return candidates.flatMap(({ pv }) =>
+    pv && pv.handle === dump.handle && pv.phase === 'Released'
+      ? `the manifests have ${dump.name} on the same disk as ${pv.name}. If ${dump.name} is right, remove the other one, and pv/rebuild makes it: kubectl delete pv ${pv.name}`
+      : [],
+  );
+}
+
 /** What it costs to delete a claim of an operator that takes over claims only while its resource is new (fact 79). */
 function adoptionLines({ live }: Match): string[] {
   return OPERATORS.flatMap(({ kind, adoption }) => {

@@ -1,12 +1,7 @@
 import { z } from 'zod';
+import { snapshotsOfContents } from '../../inventory/volume-snapshots.ts';
 import { counted } from '../../model/counted.ts';
-import {
-  disksOfNamespace,
-  isTaken,
-  type NamespaceDisks,
-  type OwnedSnapshot,
-  snapshotsOfNamespace,
-} from '../../inventory/disks.ts';
+import { disksOfNamespace, isTaken, type NamespaceDisks, snapshotsOfNamespace } from '../../inventory/disks.ts';
 import { choicesIn, isChosenFor } from '../../inventory/choices.ts';
 import { operatorWarning } from '../../inventory/deployed.ts';
 import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
@@ -66,7 +61,7 @@ interface Seen {
   /** EC2 volumes that were made for claims of the namespace, where no PersistentVolume of it is left. */
   readonly loose: number;
   /** Of volumes that were made for such claims, where nothing else is left. */
-  readonly snapshots: readonly OwnedSnapshot[];
+  readonly snapshots: readonly string[];
   /** PersistentVolumes of the namespace that the manifests have, where the cluster has none. */
   readonly dumped: number;
   /** Looked at again, only those items: one that is gone meanwhile needs nothing more. */
@@ -140,8 +135,6 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   ];
   const there = new Set(chosen.map(({ name }) => name));
   const isAllGone = there.size + disks.length === 0 && !only && given.ifAny !== true;
-  const snapshotsIn = (namespace: string) =>
-    seenInCloud(() => snapshotsOfNamespace(namespace, facts, world, situation));
   const volumes = withSharers(facts, chosen);
   const again = only && new Set(only);
   const gone = withSaved([], situation)
@@ -155,7 +148,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     leaving,
     gone,
     loose: there.size > 0 ? 0 : disks.length,
-    snapshots: isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace) : [],
+    snapshots:
+      isAllGone && given.namespace !== undefined ? await snapshotsIn(given.namespace, facts, world, situation) : [],
     dumped:
       isAllGone && given.namespace !== undefined
         ? dumpedVolumesOf(given.namespace, await dumpedObjects(given.manifests, world, situation), situation).length
@@ -175,6 +169,20 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
         )
       : undefined,
   };
+}
+
+/** Ids of the snapshots that tags, or else VolumeSnapshotContents, tie to the namespace. */
+function snapshotsIn(
+  namespace: string,
+  pvs: readonly PvFacts[],
+  world: ReadWorld,
+  situation: Situation,
+): Promise<readonly string[]> {
+  return seenInCloud(async () => {
+    const tagged = await snapshotsOfNamespace(namespace, pvs, world, situation);
+    if (tagged.length > 0) return tagged.map(({ snapshot }) => snapshot.id);
+    return (await snapshotsOfContents(namespace, world.kube(situation.endpoint), world.cloud)).map(({ id }) => id);
+  });
 }
 
 /** Those that EC2 has for the namespace; none as well where the target names no AWS endpoint. */
@@ -293,7 +301,7 @@ function writtenBackText(volumes: readonly PvFacts[]): string | undefined {
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${counted(found.length - 1, 'more volume')}`;
   const may = first.policy === undefined ? 'may set' : 'sets';
-  return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again: write persistentVolumeReclaimPolicy: Retain into its manifest`;
+  return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again, until you write persistentVolumeReclaimPolicy: Retain into its manifest`;
 }
 
 function operatedText(volumes: readonly PvFacts[]): string | undefined {
@@ -302,10 +310,10 @@ function operatedText(volumes: readonly PvFacts[]): string | undefined {
   return first?.operator && operatorWarning(first.operator, `${first.name}${others}`);
 }
 
-function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: string | undefined): Planned {
+function nothingLeft(given: Input, snapshots: readonly string[], meant: string | undefined): Planned {
   const because = `${scopeOf(given)} matches no PersistentVolume`;
-  const first = snapshots[0]?.snapshot;
-  if (!first)
+  const [first] = snapshots;
+  if (first === undefined)
     return {
       effect: 'blocked',
       because: meant === undefined ? because : `${because}; namespace ${meant} has some`,
@@ -320,7 +328,7 @@ function nothingLeft(given: Input, snapshots: readonly OwnedSnapshot[], meant: s
   const more = snapshots.length > 1 ? ` and ${snapshots.length - 1} more` : '';
   return {
     effect: 'satisfied',
-    because: `${because}: no volume is left to be kept. EC2 has ${first.id}${more}, taken of volumes of its claims`,
+    because: `${because}: no volume is left to be kept. EC2 has ${first}${more}, taken of volumes of its claims`,
     mind: `only snapshots were left of the volumes of ${scopeOf(given)}; ebs/restore makes volumes of them`,
   };
 }

@@ -11,12 +11,12 @@ import { commandLine } from '../../model/quote.ts';
 import { retainAllLine, retainLine, saveLine } from '../../model/retain-line.ts';
 import { showLine, snapshotsLine, snapshotsOf, unusedClaimLine } from '../next.ts';
 import { renamedLines } from './earlier-names.ts';
-import { remakeLines, stopLines, terminatingLines } from './remake-lines.ts';
+import { remakeLines, stopLines, terminatingLines, twinLines } from './remake-lines.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
 const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => readonly string[]>> = {
   'no-volume': noVolumeLines,
-  'two-volumes': (match) => [...lostClusterLines(match), ...chooseLines(match)],
+  'two-volumes': (match) => [...lostClusterLines(match), ...twinLines(match), ...chooseLines(match)],
   held: ({ claim }) => [showLine('pvc', undefined, claim.namespace)],
   'new-claim': (match) => {
     const { live, own, claim } = match;
@@ -362,8 +362,8 @@ function modeLines({ own }: Match): readonly string[] {
   ];
 }
 
-function pvLine({ own }: Match): readonly string[] {
-  return [showLine('pv', own?.pv.name), 'ask for the same in the manifest, or in the claim'];
+function pvLine(match: Match): readonly string[] {
+  return [showLine('pv', match.own?.pv.name), ...twinLines(match), 'ask for the same in the manifest, or in the claim'];
 }
 
 /** Under policy Delete, the attachment may be all that keeps a disk: its driver deletes it once it is detached. */

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
+import { pvRetain } from '../../../src/actions/pv/retain.ts';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { claimObject, ec2Snapshot, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -64,4 +67,41 @@ test.each([
   };
   const told = { ...TOLD, cluster: { uid: 'new', servers: [], hasArgocd: false, lost: ['prod', 'staging'] } };
   expect((await planIn(ebsRestore, { namespace: 'shop', claims: ['data'] }, still, told)).effect).toBe(effect);
+});
+
+test('an earlier PersistentVolume on the disk of the dumped one is kept before it is removed', async () => {
+  const still = {
+    objects: [nodeObject(), pvObject({ name: 'old', claim: 'shop/data', policy: 'Delete' })],
+    volumes: [diskOf('vol-0', {})],
+    files: filesOf(pvObject({ name: 'new', claim: 'shop/data', phase: 'Bound' })),
+  };
+  const given = { namespace: 'shop', claims: ['data'], manifests: '/m', choose: { data: 'new' } };
+  expect(blockedBecause(await planIn(pvRebind, given, still, TOLD))).toMatch(/first keep the disk.*delete pv old/s);
+});
+
+test.each([
+  ['shop', 'satisfied'],
+  ['blog', 'blocked'],
+])('only a VolumeSnapshotContent of %s is left, and protection of shop is %s', async (namespace, effect) => {
+  const content = {
+    apiVersion: 'snapshot.storage.k8s.io/v1',
+    kind: 'VolumeSnapshotContent',
+    metadata: { name: 'night' },
+    spec: { volumeSnapshotRef: { namespace, name: 'night' } },
+    status: { snapshotHandle: 'snap-0' },
+  };
+  const still = { objects: [content], snapshots: [ec2Snapshot('snap-0', 'vol-0')] };
+  expect((await planIn(pvRetain, { namespace: 'shop' }, still, TOLD)).effect).toBe(effect);
+  expect((await planIn(ebsSnapshot, { namespace: 'shop' }, still, TOLD)).effect).toBe(effect);
+});
+
+test('once a volume is made, pv/rebuild still says that its manifest has policy Delete', async () => {
+  const written = { ...pvObject({ claim: 'shop/data', policy: 'Delete' }), metadata: { name: 'pv-0' }, status: {} };
+  const still = {
+    objects: [pvObject({ claim: 'shop/data' })],
+    volumes: [diskOf('vol-0', {})],
+    files: filesOf(written),
+  };
+  const planned = await planIn(pvRebuild, { namespace: 'shop', claims: ['data'], manifests: '/m' }, still, TOLD);
+  expect(planned).toMatchObject({ effect: 'satisfied', mind: expect.stringContaining('sets policy Delete') as string });
 });
