@@ -12,9 +12,12 @@ import {
   type KnownObject,
   leftStopped,
   letGo,
+  protectedBeside,
   releaseFields,
   stoppedFor,
+  unheldText,
 } from './holding.ts';
+import { mindOf } from './minds.ts';
 
 /** What drctl changed, as JSON. */
 export const HELD = HOLD_NOTES.field;
@@ -77,12 +80,20 @@ export function isHeld(held: Held, situation: Situation): boolean {
   return holders?.ours === true && holders.others.length === 0;
 }
 
-/** What a release changes, in one line. */
-export function releaseWords(held: readonly Held[], situation: Situation): string {
+/** What a release changes, and a warning where `beside`, other namespaces, are still protected. */
+export function releaseWords(
+  held: readonly Held[],
+  situation: Situation,
+  beside = protectedBeside(held, situation),
+): { readonly because: string; readonly mind?: string } {
   const back = held.filter((one) => isHeld(one, situation));
+  if (back.length === 0) return { because: 'they stay off: others still need that' };
   const marks = back.map(({ annotations }) => annotations);
-  if (back.length === 0) return 'they stay off: others still need that';
-  return `${back.length} ${back.length === 1 ? 'waits' : 'wait'} to be switched on again${stoppedFor(marks, situation)}`;
+  const names = back.map(({ kind, name }) => `${kind} ${name}`);
+  return {
+    because: `${back.length} ${back.length === 1 ? 'waits' : 'wait'} to be switched on again${stoppedFor(marks, situation)}`,
+    ...mindOf(unheldText(names, beside)),
+  };
 }
 
 /** What a release has left as it was for others, for the end of its step. */

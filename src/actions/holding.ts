@@ -135,6 +135,25 @@ export function stoppedFor(held: readonly Annotations[], whose: Whose): string {
     : `; stopped for ${names.join(', ')}: go on only if nothing is recovered there any more`;
 }
 
+/** The other namespaces of this cluster for which any of these objects stays stopped. */
+export function protectedBeside(all: readonly { readonly annotations: Annotations }[], whose: Whose): string[] {
+  const names = all.flatMap(({ annotations }) => {
+    const own = ownKeys(annotations, whose);
+    return ofCluster(holdMarksIn(annotations), whose).flatMap(([key, mark]) =>
+      own.includes(key) ? [] : (mark.for ?? []),
+    );
+  });
+  return [...new Set(names)].toSorted();
+}
+
+/** A protection does not hold what was made after it. `started` names what a release switches on, and `namespaces` are from `protectedBeside`. */
+export function unheldText(started: readonly string[], namespaces: readonly string[]): string | undefined {
+  const [[first, ...more], [namespace]] = [started, namespaces];
+  if (first === undefined || namespace === undefined) return undefined;
+  const what = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return `This switches on ${what}, which the protection of ${namespaces.join(' and ')} does not hold. If it should, say no, and first run protect-data again with --param namespace=${namespace}`;
+}
+
 /** One more cluster needs an object that others have stopped: it stays stopped until all have let go. */
 export function joinHold(
   object: KnownObject,

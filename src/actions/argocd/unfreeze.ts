@@ -6,7 +6,7 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { leftStopped, stoppedFor } from '../holding.ts';
+import { leftStopped, protectedBeside, stoppedFor, unheldText } from '../holding.ts';
 import { deletedSince } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
@@ -208,7 +208,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: wanted,
     because: `still off: ${counted(wanted.length, 'object')} of Argo CD${stoppedFor(marks, situation)}`,
-    ...mindOf(seen.mind, setByOthers(applications)),
+    ...mindOf(seen.mind, intoNeighbours(survey, situation), setByOthers(applications)),
     ...withoutComparison(applications),
     evidence,
   };
@@ -224,6 +224,18 @@ function withoutComparison(applications: readonly ApplicationFacts[]): { readonl
   return {
     ifAtOnce: `an undo does not have Argo CD compare ${names} with Git first, so nobody knows what the next sync deletes. Run end-protection instead`,
   };
+}
+
+/** An Application that is newer than the protection of a namespace may deploy there. */
+function intoNeighbours({ applications, all }: ArgoSurvey, situation: Situation): string | undefined {
+  const beside = protectedBeside(all, situation);
+  const started = applications.filter(
+    (one) => isOursAlone(one) && beside.some((name) => one.namespaces.includes(name)),
+  );
+  return unheldText(
+    started.map(({ name }) => `Application ${name}`),
+    beside.filter((name) => started.some(({ namespaces }) => namespaces.includes(name))),
+  );
 }
 
 /** The step removes drctl's note, which is the only place with the old settings. */

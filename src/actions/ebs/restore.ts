@@ -254,6 +254,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   ]
     .map((text) => `. ${text}`)
     .join('');
+  const rows = found.map(({ claim, snapshot }) => [claim, snapshot] as const);
   const are = found.length === 1 ? 'The volume of 1 claim is' : `The volumes of ${found.length} claims are`;
   return {
     effect: 'changes',
@@ -274,12 +275,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
       'Volumes from snapshots are of type gp3, and have only the tags of their claim. Set another type, and the tags that your backups go by, in EC2',
     ].join('. '),
     ...lost,
-    evidence: [
-      snapshotTable(
-        'Snapshots from which volumes are made',
-        found.map(({ claim, snapshot }) => [claim, snapshot]),
-      ),
-    ],
+    evidence: [snapshotTable('Snapshots from which volumes are made', rows)],
   };
 }
 

@@ -147,9 +147,7 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
     const found =
-      state === 'as-before'
-        ? { because: releaseWords(deployers.map(heldOf), situation) }
-        : mindOf(...deployers.map(leavingText));
+      state === 'as-before' ? releaseWords(deployers.map(heldOf), situation) : mindOf(...deployers.map(leavingText));
     return { effect: 'changes', items: wanted, ...found };
   }
   const others =

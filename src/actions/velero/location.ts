@@ -127,7 +127,7 @@ function plan(given: Input, { locations, unfinished, down, only }: Seen, situati
   if (wanted.length > 0) {
     const found =
       given.state === 'as-before'
-        ? { because: releaseWords(chosen.map(heldOf), situation) }
+        ? releaseWords(chosen.map(heldOf), situation)
         : mindOf(
             guards.length > 0 ? `${writing}. The run stops before it makes that storage read-only` : undefined,
             operatedAgain(chosen.map(heldOf)),

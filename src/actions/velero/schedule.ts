@@ -4,7 +4,17 @@ import type { KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { type Held, heldAgain, holdItems, leftHeld, releaseItems, releaseWords, stillOff } from '../held-field.ts';
+import {
+  type Held,
+  heldAgain,
+  holdItems,
+  isHeld,
+  leftHeld,
+  releaseItems,
+  releaseWords,
+  stillOff,
+} from '../held-field.ts';
+import { protectedBeside } from '../holding.ts';
 import {
   concerns,
   isInstalled,
@@ -107,7 +117,9 @@ function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): 
       : chosen.flatMap((one) => releaseItems(heldOf(one), situation));
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
-    const found = given.state === 'as-before' ? { because: releaseWords(chosen.map(heldOf), situation) } : {};
+    const back = chosen.filter((one) => isHeld(heldOf(one), situation));
+    const beside = protectedBeside(schedules, situation).filter((name) => back.some((one) => concerns(one, name)));
+    const found = given.state === 'as-before' ? releaseWords(chosen.map(heldOf), situation, beside) : {};
     return { effect: 'changes', items: wanted, ...found };
   }
   const because =
