@@ -44,11 +44,16 @@ async function showAborted(heard: Heard, tools: Toolbox, flags: WordFlags): Prom
   const unmarked = held ? unmarkedText(heard.run, printable(state), width) : '';
   const isClear = held !== undefined && held.holds.length + held.unseen.length === 0 && unmarked === '';
   const nothing = isClear ? `Nothing on ${held.target} is switched off by drctl.\n` : unmarked;
+  const told = [
+    ...(opened?.impactAt === undefined ? [] : [`--incident-start ${opened.impactAt}`]),
+    ...(opened?.lostClusters ?? []).map((name) => `--lost-cluster ${name}`),
+  ];
+  const same = told.length === 0 ? '' : ` This run had: ${printable(told).join(' ')}`;
   const lines = [
     `ABORTED  Run ${shortRun(heard.run)} has ended. Nothing that it did is undone.`,
     ...halfDoneLines(printable(state), width),
     ...(held
-      ? wrapped('To finish the work, run the same runbook again. It looks first, and shows its plan.', width)
+      ? wrapped(`To finish the work, run the same runbook again. It looks first, and shows its plan.${same}`, width)
       : []),
   ];
   process.stdout.write(`${lines.join('\n')}\n${nothing}${off}`);

@@ -26,7 +26,11 @@ export function idleMemberFindings(
       const isTouched = own.some(({ createdAt }) => isMadeAfter(createdAt, since));
       const back = own.filter(({ phase }) => phase === 'Bound' && isTouched);
       const unused = back.filter(({ name }) => !mounted.has(name));
-      return [...unusedClaims(database, unused), ...missingMembers(database, own, pods)];
+      return [
+        ...unusedClaims(database, unused),
+        ...missingMembers(database, own, pods),
+        ...leftPrimary(database, unused),
+      ];
     });
 }
 
@@ -41,6 +45,17 @@ function unusedClaims(database: KubeObject, unused: readonly ClaimFacts[]): Find
   if (idle.length === 0) return [];
   const text = `${database.kind} ${namespace}/${name} runs without claim ${idle.join(', ')}. It may lack that data: give it a member for each claim. If that data is not needed: ${leaveOutLine(database, idle)}`;
   return [{ state: 'unseen', text, mayCome: true, look: `kubectl describe pvc -n ${namespace} ${idle.join(' ')}` }];
+}
+
+/** A person has left out the member that was named as the primary. */
+function leftPrimary(database: KubeObject, unused: readonly ClaimFacts[]): Finding[] {
+  const { adoption } = operatorOf(database) ?? {};
+  const left = unused.find(
+    ({ labels }) => labels[LEFT_OUT] === 'true' && adoption?.role.some((key) => labels[key] === 'primary'),
+  );
+  if (!left || !adoption) return [];
+  const text = `${database.kind} ${left.namespace}/${database.metadata.name} runs without ${adoption.memberOf(left.name)}, which was named as its primary. It lacks what only that member has`;
+  return [{ state: 'ok', text, exchanged: text }];
 }
 
 /** No StatefulSet counts the pods of such a database. A Job that still fills a claim is no member yet. */

@@ -235,7 +235,7 @@ async function claimsIn(
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const idle = idleMemberFindings(said.operated, place, pods, from);
-  const refused = await patroniFindings(said.operated, place, from, kube);
+  const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const overwritten = await overwrittenFindings(left, from, kube);
   return [gone, missing, overwritten, copied, stuck, idle, refused, stand, crossed].flat();

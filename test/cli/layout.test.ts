@@ -92,3 +92,11 @@ it('the state is repeated too where the headline takes two lines', () => {
   const head = 'SANDBOX, run 9arz\nRECOVERED, WITH EXCEPTIONS  Restore\n';
   expect(withHeadAgain(`${head}a\nb\n`, 3)).toBe(`${head}a\nb\n\n${head}`);
 });
+
+it('a tall page does not end with one of its choices', () => {
+  const page =
+    'PAUSED  Restore\nNext: if vol-0 (of cluster\nstaging) is right:\ndrctl resume --choose a/b=vol-0\nReport:\n';
+  expect(withHeadAgain(page, 4).slice(page.length)).toBe(
+    '\nPAUSED  Restore\nScroll up to "Next:" for what you can do.\n',
+  );
+});

@@ -53,13 +53,15 @@ it('names what a half done step has deleted and not made again, and what it has 
   });
   const changes = [
     about('StatefulSet', 'db', { risk: 'disruptive', after: { spec: { replicas: 0 } } }),
+    about('StatefulSet', 'up', { risk: 'disruptive', after: { spec: { replicas: 0 } } }),
+    about('StatefulSet', 'up', { after: { spec: { replicas: 2 } } }),
     about('PersistentVolumeClaim', 'back', { risk: 'destructive', after: null }),
     about('PersistentVolumeClaim', 'back', { before: null }),
     about('PersistentVolumeClaim', 'gone', { risk: 'destructive', after: null }),
   ];
   const events = changes.flatMap((change, at) => [begun('aside', `c${at}`, change), ended('aside', `c${at}`)]);
   expect(unfinishedLines(after({ type: 'step.began', step: 'aside', when: true }, ...events), 400)[0]).toContain(
-    '4 changes done; deleted PersistentVolumeClaim shop/gone; stopped StatefulSet shop/db.',
+    '6 changes done; deleted PersistentVolumeClaim shop/gone; stopped StatefulSet shop/db.',
   );
 });
 

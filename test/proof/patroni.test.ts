@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { claimObject, pvObject } from '../inventory/objects.ts';
-import { AFTER, BEFORE, look, wrongIn } from './shop.ts';
+import { AFTER, BEFORE, disk, look, wrongIn } from './shop.ts';
 
 const idOf = (time: string): string => String((BigInt(Date.parse(time) / 1_000) << 32n) + 4_711n);
 
@@ -38,6 +38,19 @@ describe.each([
     ['a new id, and no old data', [on('pvc-new'), fresh('Bound'), store(idOf(AFTER))]],
   ])('may have %s', async (_, objects) => {
     expect(await told(objects)).toEqual([]);
+  });
+
+  it.each([
+    ['an older disk', BEFORE, '2026-11-20T10:31:00Z', 1],
+    ['an older disk, whose id it has', BEFORE, BEFORE, 0],
+    ['a later copy', '2026-11-20T10:45:00Z', '2026-11-20T10:31:00Z', 0],
+  ])('is judged with a late incident start, where the claim went to %s', async (_, createTime, began, count) => {
+    const pv = pvObject({ claim: `shop/${claim}`, phase: 'Bound' });
+    const rebuilt = { ...pv, metadata: { ...pv.metadata, creationTimestamp: '2026-11-20T11:30:00Z' } };
+    const objects = [on('pv-0'), rebuilt, fresh('Released'), store(idOf(began))];
+    const still = { objects, files, volumes: [disk('vol-0', { createTime })] };
+    const found = wrongIn(await look(still, ['/m'], { since: '2026-11-20T11:00:00Z' }));
+    expect(found.filter((one) => one.includes('Patroni'))).toHaveLength(count);
   });
 
   it('is in doubt where its id may not be read, and the database has had a new volume', async () => {

@@ -90,3 +90,18 @@ it.each([
       .join(),
   ).toMatch(text);
 });
+
+it.each([
+  ['primary', 1],
+  ['replica', 0],
+])('a %s that a person has left out counts as %i loss', async (role, count) => {
+  const left = claimObject({ name: 'db-3', createdAt: AFTER });
+  const objects = [
+    { ...readyPod('db-1'), spec: { volumes: [{ persistentVolumeClaim: { claimName: 'db-1' } }] } },
+    claimObject({ name: 'db-1' }),
+    { ...left, metadata: { ...left.metadata, labels: { 'drctl/left-out': 'true', 'cnpg.io/instanceRole': role } } },
+  ];
+  const text = JSON.stringify({ apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata: { name: 'db' } });
+  const found = await look({ objects, files: [{ path: '/m/db.yaml', text }] }, ['/m']);
+  expect(found.filter(({ exchanged }) => exchanged?.includes('runs without db-3'))).toHaveLength(count);
+});

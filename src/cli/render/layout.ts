@@ -84,7 +84,10 @@ export function withHeadAgain(page: string, rows: number | undefined): string {
   const at = lines.findIndex((line) => /^drctl (?!if-safe)/.test(line) && !line.endsWith('\\'));
   // a headline that is too wide has the place alone on its first line, and the state on the next
   const head = lines.slice(0, lines[0]?.includes('  ') ? 1 : 2);
-  return `${page}\n${[...head, ...(at > 1 ? lines.slice(at - 1, at + 1) : [])].join('\n')}\n`;
+  // one choice of several, without its condition, would look like the advice
+  const hasChoices = lines.slice(0, at).some((line) => line.startsWith('Next: '));
+  const next = hasChoices ? ['Scroll up to "Next:" for what you can do.'] : lines.slice(at - 1, at + 1);
+  return `${page}\n${[...head, ...(at > 1 ? next : [])].join('\n')}\n`;
 }
 
 const LABEL = 10;

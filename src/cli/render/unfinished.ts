@@ -88,11 +88,9 @@ const NAMED = 3;
 
 /** What the last change of each object has left gone or stopped. */
 function worstOf(changes: readonly Change[]): string[] {
-  const last = [
-    ...new Map(
-      changes.filter(({ risk, before }) => risk !== 'safe' || before === null).map((one) => [labelOf(one.object), one]),
-    ),
-  ];
+  const counts = ({ risk, before, after }: Change): boolean =>
+    risk !== 'safe' || before === null || numberAt(after, 'spec', 'replicas') !== undefined;
+  const last = [...new Map(changes.filter(counts).map((one) => [labelOf(one.object), one]))];
   const say = (word: string, is: (change: Change) => boolean): string[] => {
     const names = last.flatMap(([label, change]) => (is(change) ? label : []));
     const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
