@@ -1,9 +1,10 @@
+import { STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { OwnVolume, Use } from './candidate.ts';
 import { DISK_MADE_TAG } from './copies.ts';
 import { type DiskLife, mayBeReplaced } from './disk-lives.ts';
 import { laterUses } from './dumped-uses.ts';
-import { isMadeAfter, isReleasedSince } from './lately.ts';
+import { isMadeAfter, isReleasedSince, RECENT } from './lately.ts';
 import type { Match } from './match.ts';
 import { isProvisioned } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
@@ -104,7 +105,10 @@ function ofOldVolume(own: OwnVolume, match: Match, { lives, impactAt }: Known): 
     );
   if (isReplaced) return { ...UNKNOWN, source, text: 'has a disk that may not be its last one' };
   const isAssumed = isMadeAfter(pv.createdAt, impactAt) && !isDumped(own, match);
-  if (isAssumed && cloud?.snapshotId !== undefined)
+  // an earlier run of this recovery may have made both disk and PersistentVolume, under an earlier incident start
+  const isOfRecovery =
+    cloud?.tags[STEP_TAG] !== undefined && Date.parse(impactAt ?? '') - Date.parse(cloud.createTime) < RECENT;
+  if ((isAssumed || isOfRecovery) && cloud?.snapshotId !== undefined)
     return { ...UNKNOWN, source, text: `has a disk from ${cloud.snapshotId} that it may never have used` };
   return { ...COMPLETE, source, text: 'still has its disk', ...(isAssumed && { isAssumed }) };
 }

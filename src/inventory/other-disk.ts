@@ -1,13 +1,13 @@
 import { STEP_TAG } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import { retainLine } from '../model/retain-line.ts';
-import type { CloudVolume } from '../ports/disks.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
 import { clusterNote } from './cluster-note.ts';
 import { choiceOf, formatOf, laterUses, laterUseText } from './dumped-uses.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isProvisioned, isYounger } from './new-volumes.ts';
+import type { Survey } from './survey.ts';
 import { isDisk } from './volume-handle.ts';
 
 /**
@@ -50,7 +50,7 @@ export function laterUseProblems(
   own: OwnVolume,
   claim: ExpectedClaim,
   impactAt: string | undefined,
-  disks: readonly CloudVolume[] = [],
+  cloud?: Survey['cloud'],
 ): Problem[] {
   const when = impactAt === undefined ? {} : { impactAt };
   const isNew = isNewer(own, when) || (isYounger(own, when) && isProvisioned(own.pv));
@@ -58,6 +58,7 @@ export function laterUseProblems(
   const name = `${claim.namespace}/${claim.name}`;
   const later = laterUses(name, own, claim.uses, impactAt);
   if (!later[0]) return [];
+  const disks = [...(cloud?.volumes ?? []), ...(cloud?.elsewhere ?? [])];
   const moved = later.filter((one) => one.claim === name);
   // claims may be on each other's volumes
   const [last] = (claim.uses.byClaim.get(name) ?? []).toSorted((a, b) => b.at - a.at || 0);

@@ -47,7 +47,7 @@ export function problemsOf(question: Question): Problem[] {
     ...cloud,
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
-    ...laterUseProblems(own, question.claim, question.impactAt, question.survey.cloud?.volumes),
+    ...laterUseProblems(own, question.claim, question.impactAt, question.survey.cloud),
     ...otherFormatProblems(own, question.claim, question.impactAt),
     ...zoneProblems(own, question.survey),
     ...folderProblems(own, question),
@@ -113,7 +113,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   return [
     {
       code: 'no-pv',
-      text: `EC2 volume ${(named ?? first).cloud?.id ?? '?'} was made for claim ${name}, but ${whyNot(named ?? first, survey)}`,
+      text: `EC2 volume ${(named ?? first).cloud?.id ?? '?'} has the tags of claim ${name}, but ${whyNot(named ?? first, survey)}`,
     },
   ];
 }

@@ -124,8 +124,8 @@ export interface RunOpened extends Told {
   readonly driver: DriverRecord;
   readonly options: Json;
   readonly drill?: string;
-  /** An earlier run of this recovery that was aborted and has left something. `setAside` counts the new volumes that it has set aside. */
-  readonly after?: { readonly run: string; readonly setAside: number };
+  /** An earlier run of this recovery that was aborted and has left something. `setAside` counts the new volumes that it has set aside. `warning`: it had an earlier incident start. */
+  readonly after?: { readonly run: string; readonly setAside: number; readonly warning?: string };
 }
 
 /** The driver as the journal knows them: who, from where. */

@@ -3,6 +3,7 @@ import type { RunOpened } from '../model/journal.ts';
 import { shortRun } from '../model/short-run.ts';
 import { IdentityGuard } from '../engine/cluster/identity.ts';
 import { isEmpty } from '../engine/runs/approve-plan.ts';
+import { isMadeAfter, RECENT } from '../inventory/lately.ts';
 import type { RunState } from '../journal/fold.ts';
 import { leftoversOf } from '../report/leftovers.ts';
 import { earlierRunOf } from './earlier-run.ts';
@@ -14,7 +15,7 @@ import type { Toolbox } from './toolbox.ts';
 const LOOKED_AT = 5;
 
 /**
- * Looks at the recovery before this one. Returns that run if it was aborted and has left something to clean up.
+ * Looks at the recovery before this one. Returns that run if it was aborted and has left something to clean up, or had an earlier incident start.
  * Throws AlreadyRecovered where a new run would only stop what the last one has brought back.
  */
 export async function afterEarlierRun(session: Session, tools: Toolbox): Promise<RunOpened['after']> {
@@ -23,10 +24,23 @@ export async function afterEarlierRun(session: Session, tools: Toolbox): Promise
   if (!state?.opened) return undefined;
   if (await onlyDisturbs(state, session, tools)) throw alreadyRecovered(shortRun(state.opened.run), state.endedAt);
   if (state.outcome !== 'aborted') return undefined;
+  const because = laterStartText(state, session.impactAt);
+  if (because !== undefined) tools.host.tell({ code: 'warning', level: 'warning', data: { because } });
   const left = leftoversOf(state).filter(({ kind }) => kind === 'volume' || kind === 'snapshot');
   // the run before that one may have left something
-  if (left.length === 0) return state.opened.after;
-  return { run: state.opened.run, setAside: left.filter(({ kind }) => kind === 'volume').length };
+  const { after } = state.opened;
+  const warning = because === undefined ? {} : { warning: because };
+  if (left.length === 0 && after) return { run: after.run, setAside: after.setAside, ...warning };
+  if (left.length === 0 && because === undefined) return undefined;
+  const setAside = left.filter(({ kind }) => kind === 'volume').length;
+  return { run: state.opened.run, setAside, ...warning };
+}
+
+/** `--incident-start 40m` means a later time whenever the command is repeated. Undefined unless an aborted run of the last days had an earlier one. */
+export function laterStartText({ opened, endedAt = '' }: RunState, impactAt = ''): string | undefined {
+  if (!opened?.impactAt || !isMadeAfter(impactAt, opened.impactAt)) return undefined;
+  if (Date.parse(impactAt) - Date.parse(endedAt) > RECENT) return undefined;
+  return `Run ${shortRun(opened.run)} had an earlier incident start. This run takes what was made in between for OLD data, also empty and restored disks. If it is the same incident, run again with --incident-start ${opened.impactAt}`;
 }
 
 /** Whether nothing is missing, but a new run would still stop workloads first. */

@@ -74,14 +74,16 @@ export function crossedFindings(
     ({ times }) => times?.phase === 'Bound' && isMadeAfter(times.phaseSince ?? times.createdAt, since),
   );
   if (late.length === 0) return [];
-  const users = new Map(
-    volumes.flatMap((pv) =>
-      pv.phase === 'Bound' && pv.claim?.namespace === namespace ? [[diskOf(pv), pv.claim.name]] : [],
-    ),
+  const bound = Map.groupBy(
+    volumes.filter(({ phase }) => phase === 'Bound'),
+    diskOf,
   );
   const [first, ...more] = late.flatMap((one) => {
-    const user = users.get(diskOf(one));
-    if (user === undefined || (one.namespace === namespace && one.claim === user)) return [];
+    // several claims may share a file system
+    const users = (bound.get(diskOf(one)) ?? []).flatMap(({ claim }) => claim ?? []);
+    const user = users.find((claim) => claim.namespace === namespace)?.name;
+    if (user === undefined || users.some((claim) => claim.namespace === one.namespace && claim.name === one.claim))
+      return [];
     return `When this run began, claim ${one.namespace}/${one.claim} was on ${diskOf(one)}, which ${user} has now`;
   });
   if (first === undefined) return [];

@@ -32,8 +32,10 @@ function asideText(who: string, count: number): string {
 /** Where the rest of what is left to do stands; undefined where no aborted run came before. */
 export function earlierText({ opened }: Pick<RunState, 'opened'>): string | undefined {
   const name = opened?.after && shortRun(opened.after.run);
+  const warning = opened?.after?.warning === undefined ? '' : `${opened.after.warning}. `;
   return (
-    name && `Run ${name} was aborted before this one. The snapshots and volumes that it left: drctl report ${name}`
+    name &&
+    `${warning}Run ${name} was aborted before this one. The snapshots and volumes that it left: drctl report ${name}`
   );
 }
 

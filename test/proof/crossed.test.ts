@@ -17,3 +17,11 @@ it.each([
   const found = await look(WELL, [], { before });
   expect(found.filter(({ exchanged }) => exchanged?.includes('may have changed that data'))).toHaveLength(count);
 });
+
+it('two claims that share a file system have not crossed', async () => {
+  const objects = ['a', 'b'].map((name) =>
+    pvObject({ name, claim: `shop/${name}`, phase: 'Bound', phaseSince: AFTER }),
+  );
+  const before = (await volumesBefore(stillWorld({ objects }), SINCE)) ?? [];
+  expect((await look({ objects }, [], { before })).filter(({ exchanged }) => exchanged)).toEqual([]);
+});

@@ -7,6 +7,7 @@ import { savedAmong } from '../../inventory/saved-volumes.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Planned, Situation } from '../../model/action.ts';
+import { MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { snapshotsLine } from '../next.ts';
 
@@ -27,6 +28,7 @@ export function askWhich(
       madeAt === '' ? [] : `made ${madeAt.slice(0, 16)}Z`,
       cloud?.snapshotId === undefined ? [] : `from ${cloud.snapshotId}`,
       clusterText(cloud) ?? [],
+      cloud?.tags[MOVED_TAGS.name] === claim.name ? 'a person once gave it to this claim' : [],
       isMadeAfter(madeAt, situation.impactAt) ? 'NEW, it may lack the data' : [],
       cloud?.attachments.flatMap(({ state, instance }) => (state === 'attached' ? `attached to ${instance}` : [])) ??
         [],

@@ -5,6 +5,7 @@ import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
 import { missingMembersOf } from '../../inventory/operators/members.ts';
+import type { Survey } from '../../inventory/survey.ts';
 import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -171,14 +172,20 @@ const ONE_ROUND = 3_600_000;
 /** A dump without times may be the latest. */
 const UNDATED = '9999-01-01T00:00:00Z';
 
-/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. Snapshots that drctl took do not count. */
+/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. drctl also copies idle disks, so its own snapshots count only where the disk is gone. */
 export function lastCopies(
   namespace: string,
-  { copies, manifests }: { readonly copies: readonly CloudSnapshot[]; readonly manifests: readonly KubeObject[] },
+  {
+    copies,
+    manifests,
+    survey,
+  }: { readonly survey: Survey; readonly copies: readonly CloudSnapshot[]; readonly manifests: readonly KubeObject[] },
   impactAt: string | undefined,
 ): Map<string, string> {
+  const there = new Set(survey.cloud?.volumes.map(({ id }) => id));
   const inCloud = copies
-    .filter(({ startTime, tags }) => tags[STEP_TAG] === undefined && !isMadeAfter(startTime, impactAt))
+    .filter(({ tags, volumeId }) => tags[STEP_TAG] === undefined || !there.has(volumeId))
+    .filter(({ startTime }) => !isMadeAfter(startTime, impactAt))
     .flatMap(({ madeFor: { name }, startTime }) => (name === undefined ? [] : [[name, startTime] as const]));
   const dated = new Set(copies.map(({ volumeId }) => volumeId));
   const dumped = sourcesBefore(manifests, namespace, impactAt)

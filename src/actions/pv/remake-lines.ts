@@ -57,7 +57,7 @@ export function twinLines({ claim: { dumps, dumpedOn = '', chosen }, candidates 
   const dump = dumps?.get(chosen ?? '') ?? dumps?.get(dumpedOn);
   if (dump?.handle === undefined || candidates.some(({ pv }) => pv?.name === dump.name)) return [];
   return candidates.flatMap(({ pv }) =>
-    pv && pv.handle === dump.handle && pv.phase === 'Released'
+    pv && pv.handle === dump.handle && pv.address === dump.address && pv.phase === 'Released'
       ? `the manifests have ${dump.name} on the same disk as ${pv.name}. If ${dump.name} is right, remove the other one, and pv/rebuild makes it: kubectl delete pv ${pv.name}`
       : [],
   );

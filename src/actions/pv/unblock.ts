@@ -317,6 +317,15 @@ function chooseLines({ claim, candidates, setAside }: Match): readonly string[] 
     const name = (isShared ? one.pv?.name : undefined) ?? nameOf(one);
     return `if ${newer.has(nameOf(one)) ? 'the NEW volume ' : ''}${name}${madeText(one)} is right: --choose ${claim.namespace}/${claim.name}=${name}`;
   });
+  // one handle may stand for two addresses
+  const dump = claim.dumps?.get(claim.dumpedOn ?? '');
+  if (
+    dump?.address !== undefined &&
+    candidates.every(({ pv }) => pv?.name !== dump.name && pv?.address !== dump.address)
+  )
+    lines.push(
+      `if ${dump.name} of the manifests (${dump.address}) is right: --choose ${claim.namespace}/${claim.name}=${dump.name}`,
+    );
   return lines.length === 0 ? ['see what each disk is: drctl volumes'] : lines;
 }
 

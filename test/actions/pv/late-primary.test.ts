@@ -70,20 +70,29 @@ describe('a primary without a volume', () => {
 
 it.each([
   ['a minute', '2026-11-20T02:59:00Z', 'blocked'],
+  ['a minute, all taken by drctl,', '2026-11-20T02:59:00Z', 'blocked'],
   ['a day', '2026-11-19T03:00:00Z', 'blocked'],
   ['a month', '2026-10-20T03:00:00Z', 'changes'],
-])('the snapshots of a member without a volume end %s before those of the only other one', async (_, time, effect) => {
-  const taken = (claim: string, startTime: string) =>
-    ec2Snapshot(`snap-${claim}`, `vol-${claim}`, { startTime, tags: ec2VolumeFor('', claim).tags });
-  const cluster = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata: { name: 'db', namespace: 'shop' } };
-  const still = {
-    objects: [nodeObject(), pvObject({ claim: 'shop/db-1', handle: 'vol-db-1' })],
-    volumes: [ec2VolumeFor('vol-db-1', 'db-1')],
-    snapshots: [taken('db-1', '2026-11-20T03:00:00Z'), taken('db-2', time)],
-    files: [{ path: '/m/db.yaml', text: JSON.stringify({ ...cluster, spec: { instances: 1 } }) }],
-  };
-  const planned = await planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, still, {
-    impactAt: '2026-11-20T10:00:00Z',
-  });
-  expect(planned.effect).toBe(effect);
-});
+])(
+  'the snapshots of a member without a volume end %s before those of the only other one',
+  async (how, time, effect) => {
+    const by = how.includes('drctl') ? { 'drctl/step': 'prod/snapshot' } : {};
+    const taken = (claim: string, startTime: string) =>
+      ec2Snapshot(`snap-${claim}`, `vol-${claim}`, { startTime, tags: { ...ec2VolumeFor('', claim).tags, ...by } });
+    const cluster = {
+      apiVersion: 'postgresql.cnpg.io/v1',
+      kind: 'Cluster',
+      metadata: { name: 'db', namespace: 'shop' },
+    };
+    const still = {
+      objects: [nodeObject(), pvObject({ claim: 'shop/db-1', handle: 'vol-db-1' })],
+      volumes: [ec2VolumeFor('vol-db-1', 'db-1')],
+      snapshots: [taken('db-1', '2026-11-20T03:00:00Z'), taken('db-2', time)],
+      files: [{ path: '/m/db.yaml', text: JSON.stringify({ ...cluster, spec: { instances: 1 } }) }],
+    };
+    const planned = await planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, still, {
+      impactAt: '2026-11-20T10:00:00Z',
+    });
+    expect(planned.effect).toBe(effect);
+  },
+);

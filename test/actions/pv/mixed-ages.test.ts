@@ -26,6 +26,7 @@ const WAYS = {
   'deleted snapshot': { days: ANY, isNew: true, isFilled: true },
   'released early': { days: ANY, released: '2026-11-19T12:00:00Z' },
   'unused copy': { days: ANY, isFilled: true, isRebuilt: true },
+  'copy of an earlier run': { days: ANY, isFilled: true, restored: '2026-11-20T09:50:00Z' },
   'used copy': { days: [3], isFilled: true },
   'replaced disk': { days: ANY, followed: '2026-11-20T03:00:00Z' },
   empty: { days: [0], isNew: true },
@@ -38,6 +39,8 @@ interface Way {
   readonly taken?: string;
   readonly diskMade?: string;
   readonly released?: string;
+  /** When drctl made its disk, before the incident start. */
+  readonly restored?: string;
   /** When a snapshot was taken of a later disk of the claim, which is gone. */
   readonly followed?: string;
   readonly driver?: string;
@@ -52,7 +55,8 @@ interface Way {
 function memberOf(name: string, way: Way, isByHand: boolean) {
   const { taken, diskMade, released, driver, isNew = taken !== undefined, isFilled = taken !== undefined } = way;
   const isBound = isByHand && released === undefined;
-  const createTime = isNew ? AFTER : BEFORE;
+  const createTime = isNew ? AFTER : (way.restored ?? BEFORE);
+  const made = way.restored ? { 'drctl/step': 'prod/restore' } : {};
   const id = `${driver ? 'image' : 'vol'}-${name}${isNew ? '-new' : ''}`;
   const pv = pvObject({ name, handle: id, claim: `shop/${name}`, uid: `uid-${name}`, ...(driver && { driver }) });
   const status = { phase: isBound ? 'Bound' : 'Released', lastPhaseTransitionTime: released ?? SINCE };
@@ -63,7 +67,7 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
       ...(isBound ? [claimObject({ name, volumeName: name, uid: `uid-${name}`, createdAt: AFTER })] : []),
     ],
     volumes: [
-      ...(driver ? [] : [ec2Volume(id, { createTime, tags: {}, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
+      ...(driver ? [] : [ec2Volume(id, { createTime, tags: made, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
       ...(diskMade ? [ec2Volume(`vol-${name}`, { createTime: diskMade })] : []),
     ],
     snapshots: [

@@ -87,7 +87,7 @@ describe('pv/rebind: the order that binds in moments', () => {
     expect(blockedBecause(copied)).toContain('it is a copy, made from snap-1');
     const taken = pvObject({ claim: 'shop/data-events-0', phase: 'Bound' });
     expect(blockedBecause(await planIn(pvRebind, input, { objects: [...around, taken], volumes }))).toContain(
-      'was made for claim shop/data-kafka-0, but pv-0 on it belongs to claim shop/data-events-0 now',
+      'has the tags of claim shop/data-kafka-0, but pv-0 on it belongs to claim shop/data-events-0 now',
     );
   });
 
