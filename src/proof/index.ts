@@ -1,3 +1,4 @@
+import { isBoundByHand } from '../inventory/bound-by-hand.ts';
 import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
 import { emptyCopies, firstSources, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
@@ -202,8 +203,10 @@ async function claimsIn(
   const own = endpoint === 'cluster' ? beforeIn(namespace, before, since) : [];
   const bare = strays.filter(({ pv }) => !pv).toSorted((a, b) => b.disk.createTime.localeCompare(a.disk.createTime));
   const young = claims.filter(({ createdAt }) => isMadeAfter(createdAt, since));
-  const rebound = boundByHand(young, volumes, began);
-  const taken = disksUnder([...entered, ...volumes.filter(({ name }) => rebound.has(name))], cloud);
+  const others = young.filter((one) => isBoundByHand(one, { impactAt: since }));
+  const again = boundByHand(young, volumes, began);
+  const rebound = boundByHand(others, volumes, began);
+  const taken = disksUnder([...entered, ...volumes.filter(({ name }) => again.has(name))], cloud);
   const bound = volumes.filter(({ phase }) => phase === 'Bound');
   const stand = claimFindings({
     ...place,
@@ -212,7 +215,8 @@ async function claimsIn(
     backups: isRestored ? await backupTimesIn(kube) : () => undefined,
     bare: Map.groupBy(bare, ({ claim }) => claim.name),
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
-    snapshots: await snapshotsBeside(cloud ?? [], place, world, { endpoint, cluster, since }),
+    snapshots: await snapshotsBeside(cloud ?? [], { ...place, rebound }, world, { endpoint, cluster, since }),
+    rebound,
     byHand: boundByHand(claims, unlisted, began),
     successors: await successorsOf(taken, bound, world.cloud, since),
     foreign: await foreignDisks(cloud ?? [], sources, volumes, world.cloud, { endpoint, cluster }),

@@ -2,6 +2,7 @@ import type { ClaimFacts } from '../inventory/claim.ts';
 import { type DiskScope, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { LATELY } from '../inventory/lately.ts';
+import { laterCopies } from '../inventory/later-life.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
@@ -10,11 +11,12 @@ import { type Ground, type Indexed, isSince } from './ground.ts';
 /** By the name of a claim: the snapshots of its volumes. Nothing is read unless one of the disks is in doubt. `volumes` are all of the cluster. */
 export async function snapshotsBeside(
   disks: readonly CloudVolume[],
-  { namespace, volumes, now }: Pick<Ground, 'namespace' | 'volumes' | 'now'>,
+  { namespace, volumes, now, rebound }: Pick<Ground, 'namespace' | 'volumes' | 'now' | 'rebound'>,
   world: ReadWorld,
   { since, ...where }: Pick<DiskScope, 'endpoint' | 'cluster'> & { readonly since: string | undefined },
 ): Promise<Ground['snapshots']> {
-  if (!disks.some((disk) => isInDoubt(disk, { now, ...(since !== undefined && { since }) }))) return new Map();
+  if (!disks.some((disk) => rebound.size > 0 || isInDoubt(disk, { now, ...(since !== undefined && { since }) })))
+    return new Map();
   const found = await snapshotsOfNamespace(namespace, volumes, world, where);
   // where nothing tells the name of this cluster, one that is named may be staging
   const own = found.filter(({ owner, snapshot }) => owner.is === 'target' || snapshot.clusters.length === 0);
@@ -36,7 +38,8 @@ function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 's
 /** The claim is on a disk that looks right, and one of its snapshots from before the disaster may have better data. */
 export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed): Finding | undefined {
   const name = `${claim.namespace}/${claim.name}`;
-  if (!isInDoubt(disk, at) || at.chosen.has(name) || isRestoredByStep(claim)) return undefined;
+  if (at.chosen.has(name) || isRestoredByStep(claim)) return undefined;
+  if (!isInDoubt(disk, at)) return besideLaterDisk(claim, disk, at);
   const [newest] = (at.snapshots.get(claim.name) ?? [])
     .filter(({ startTime, state, isCopied }) => state === 'completed' && !isCopied && !isSince(startTime, at))
     .filter(({ volumeId }) => volumeId !== disk.id)
@@ -67,5 +70,23 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
     at.since === undefined ? 'say when it began with --incident-start' : 'it began earlier than --incident-start says';
   return doubt(
     `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, ${then}`,
+  );
+}
+
+/** Somebody has put the claim on an old disk before the run. ebs/restore asks by the same rule, but a runbook may lack that step. */
+function besideLaterDisk(
+  { namespace, name, volumeName = '' }: ClaimFacts,
+  disk: CloudVolume,
+  at: Indexed,
+): Finding | undefined {
+  if (!at.rebound.has(volumeName) || isSince(disk.createTime, at)) return undefined;
+  const known = { snapshots: at.snapshots.get(name) ?? [], impactAt: at.since };
+  const [later] = laterCopies({ cloud: disk, attachments: [] }, { namespace, name }, known);
+  return (
+    later && {
+      state: 'unseen',
+      text: `Claim ${namespace}/${name} was put on volume ${disk.id} before this run. Snapshot ${later.id} is of ${later.volumeId}, which it may have had later. If the volume is right: --choose ${namespace}/${name}=${disk.id}`,
+      look: `aws ec2 describe-snapshots --snapshot-ids ${later.id}`,
+    }
   );
 }

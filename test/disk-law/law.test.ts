@@ -119,3 +119,23 @@ it.each([
   },
   60_000 + count * 100,
 );
+
+it.each([0, 1, 2])(
+  'a claim is put by hand on the disk before its last one, and has given %i others away',
+  async (given) => {
+    const away = event('disk goes to another namespace, and the claim gets a new one', { remains: 'object and disk' });
+    const outcome = await tell({
+      ...story(
+        'nothing',
+        ...Array.from({ length: given }, () => away),
+        event('one more dump has both'),
+        event('claim is moved to a copy', { tagged: 'snapshot and copy', hours: 720 }),
+        event('job copies all disks', { tagged: 'snapshot and copy' }),
+      ),
+      isLost: false,
+      after: ['colleague puts the claim on the volume of the oldest dump'],
+    });
+    expect(outcome).toEqual({ ...outcome, end: 'stopped rightly' });
+    expect(outcome.log.find((line) => line.startsWith('blocked: '))).toContain('--choose shop/data=snap-');
+  },
+);

@@ -1,4 +1,5 @@
 import { volumeFromSnapshot } from '../../changes/index.ts';
+import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
 import { sourceTagOf } from '../../inventory/cluster-note.ts';
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { choicesIn } from '../../inventory/choices.ts';
@@ -25,7 +26,6 @@ import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { dumpedMembers, releasedLately } from '../pv/dumped-members.ts';
-import { isBoundByHand } from '../pv/rebind-changes.ts';
 import { SAYS_WHICH, saysWhich, type Wanted, wantedClaims, wantedInput } from '../pv/wanted-claims.ts';
 import {
   askAboutLate,
@@ -338,7 +338,9 @@ function doubtOf(
   { survey, snapshots, moved, copies }: Seen,
   situation: Situation,
 ): Choice | undefined {
-  const left = candidates.filter((one) => !setAside.includes(one));
+  const old = candidates.filter((one) => !setAside.includes(one));
+  // a disk that another claim has by now does not hide the doubt
+  const left = old.filter(({ under }) => old.length === 1 || !under?.claim);
   const [disk] = left;
   if (left.length !== 1 || !disk?.cloud || claim.chosen !== undefined) return undefined;
   // A restore of objects alone gives the claim an empty disk, as does a driver that ignores its data source. A backup from after the disaster may do so too.

@@ -1,3 +1,4 @@
+import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
 import { type DataAge, dataAgeOf, type Origins } from '../../inventory/data-age.ts';
 import { diskLives, SLACK } from '../../inventory/disk-lives.ts';
 import { stemsOf } from '../../inventory/future-pods.ts';
@@ -13,7 +14,6 @@ import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { conflictsIn, factsOf, olderPair } from './age-conflicts.ts';
 import type { Adopted } from './primaries.ts';
-import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 interface Seen {

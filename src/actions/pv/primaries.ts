@@ -1,3 +1,4 @@
+import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
 import { textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { isMadeAfter, RECENT } from '../../inventory/lately.ts';
@@ -10,7 +11,6 @@ import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 /** A database whose operator takes over claims only while its resource is new. */

@@ -1,3 +1,4 @@
+import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
 import { isOfOldVolume } from '../../inventory/copies.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -10,7 +11,6 @@ import type { CloudSnapshot } from '../../ports/disks.ts';
 import { newestOfEach } from '../ebs/choose-snapshot.ts';
 import { snapshotsOf } from '../next.ts';
 import { type Adopted, BY_SNAPSHOTS, primariesIn } from './primaries.ts';
-import { isBoundByHand } from './rebind-changes.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 /** Of these, databases whose claims are still to be made. */

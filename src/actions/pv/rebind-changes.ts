@@ -1,7 +1,5 @@
 import type { ClaimFacts } from '../../inventory/claim.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { LAST_APPLIED } from '../../inventory/deployed.ts';
-import { isMadeAfter } from '../../inventory/lately.ts';
 import {
   BOUND_BY_CONTROLLER,
   type ClaimMarks,
@@ -254,15 +252,4 @@ export function claimRef(
     name,
     uid,
   };
-}
-
-/** The claim was made since the disaster, and not by drctl: so nobody has looked whether its volume is the right one. */
-export function isBoundByHand(
-  live: ClaimFacts | undefined,
-  { impactAt }: { readonly impactAt?: string | undefined },
-): boolean {
-  if (!live || !isMadeAfter(live.createdAt, impactAt)) return false;
-  // a dump of a claim that drctl has made in an earlier recovery brings the mark along
-  const isCopied = live.annotations[LAST_APPLIED]?.includes(REBOUND);
-  return live.annotations[REBOUND] === undefined || isCopied === true;
 }
