@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { digestOf, shortDigest } from '../model/digest.ts';
 import { isJsonObject, type Json } from '../model/json.ts';
 import { listAt, textAt, textsAt } from '../inventory/fields.ts';
 import type { KubeReader } from '../ports/read-world.ts';
@@ -18,7 +19,21 @@ export async function missingRoles(roles: readonly Json[], kube: Pick<KubeReader
     }),
   );
   const empty = new Set(left.filter((role) => listAt(role, 'rules').length === 0 && textAt(role, 'kind') !== undefined && !isBinding(role)).map(keyOf)); // prettier-ignore
-  return left.filter((role) => !empty.has(keyOf(role)));
+  const needed = left.filter((role) => !empty.has(keyOf(role)));
+  const suffix = shortDigest(digestOf(needed));
+  return needed.map((role) => withSuffix(role, suffix));
+}
+
+/** An apply replaces the rules of a role. Under the name of an earlier one, what is missing would take the place of what was granted. */
+function withSuffix(role: Json, suffix: string): Json {
+  if (!isJsonObject(role)) return role;
+  const name = `${textAt(role, 'metadata', 'name') ?? ''}-${suffix}`;
+  const { metadata, roleRef } = role;
+  return {
+    ...role,
+    ...(isJsonObject(metadata) && { metadata: { ...metadata, name } }),
+    ...(isJsonObject(roleRef) && { roleRef: { ...roleRef, name } }),
+  };
 }
 
 async function missingIn(rule: Json, namespace: string | undefined, kube: Pick<KubeReader, 'access'>): Promise<Json[]> {

@@ -32,6 +32,7 @@ describe('an object that lets somebody in', () => {
     });
     const opened = (object: KubeObject) => after([], applying(object, true)).length;
     expect(opened(binding('ClusterRoleBinding all', 'view', 'system:authenticated'))).toBe(1);
+    expect(opened(binding('ClusterRoleBinding all', 'view', 'system:authenticated:oauth'))).toBe(1);
     expect(opened(binding('RoleBinding shop/all', 'edit', 'system:serviceaccounts'))).toBe(1);
     expect(opened(binding('ClusterRoleBinding bot', 'cluster-admin', 'bot'))).toBe(1);
     expect(opened(binding('ClusterRoleBinding bot', 'view', 'bot'))).toBe(0);

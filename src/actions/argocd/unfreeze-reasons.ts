@@ -133,6 +133,41 @@ export function intoProtected(one: ApplicationFacts, all: readonly ApplicationFa
   return [reasonOf(one, { name: 'protected', overridable: true, found: cluster, because, next })];
 }
 
+/**
+ * A person may have switched a child off by hand, and so the freeze left no note on it. Its parent gives it back what Git says. drctl cannot see
+ * whether that has auto-sync and prune, so a person may override these reasons. `released` are the Applications of the step.
+ */
+export function startedByParents(released: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): Reason[] {
+  const syncing = new Set(
+    released.filter((one) => isOursAlone(one) && isJsonObject(noteOf(one.frozen ?? '').automated)),
+  );
+  const off = new Map(
+    all
+      .filter((one) => !one.acts && !isJsonObject(noteOf(one.frozen ?? '').automated))
+      .map((one) => [`Application ${one.namespace}/${one.objectName}`, one]),
+  );
+  const reasons: Reason[] = [];
+  for (const parent of syncing)
+    for (const child of parent.differing.flatMap((label) => off.get(label) ?? [])) {
+      if (!syncing.has(child)) reasons.push(...onceStarted(child, parent));
+      syncing.add(child);
+    }
+  return reasons;
+}
+
+function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[] {
+  const labels = child.prunable.flatMap(({ kind, label }) => (STATEFUL.has(kind) ? label : []));
+  const [first, ...more] = labels;
+  if (first === undefined && child.blind === undefined) return [];
+  const harm =
+    first === undefined
+      ? `Nobody knows what it would prune: Argo CD could not compare it with its source (${child.blind ?? ''})`
+      : `With prune, it then deletes ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
+  const because = `Application ${child.name} is off, and differs from Git: the sync of ${parent.name} may switch it on. ${harm}`;
+  const next = ['mend its source, or switch its auto-sync off in Git too', lookHint(child)];
+  return [reasonOf(child, { name: 'child', overridable: true, found: [...labels, child.blind ?? ''], because, next })];
+}
+
 /** Whether its sync gives other Applications what Git says of them now: perhaps another source or destination. */
 export function rewritesChildren({ differing }: ApplicationFacts): boolean {
   return differing.some((label) => /^Application(?:Set)? /.test(label));

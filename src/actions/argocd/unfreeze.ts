@@ -33,6 +33,7 @@ import {
   type Reason,
   reasonsAgainst,
   rewritesChildren,
+  startedByParents,
 } from './unfreeze-reasons.ts';
 import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
@@ -178,6 +179,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const reasons = [
     ...applications.flatMap((one) => reasonsAgainst(one, applications, unfinished, anywhere)),
     ...applications.flatMap((one) => intoProtected(one, survey.all)),
+    ...startedByParents(applications, survey.all),
     ...(ofSets ? [ofSets] : []),
   ].filter(({ guard }) => !isOverridden(guard, situation));
   const isHeld = applications.some(({ holders }) => holders?.ours) || sets?.holders?.ours === true;

@@ -94,8 +94,8 @@ function search(value: unknown, found: Set<string>): void {
   }
 }
 
-/** Groups and users that stand for everybody, or for every pod of the cluster. */
-const EVERYBODY = /^system:(?:anonymous|unauthenticated|authenticated|serviceaccounts)$/;
+/** Groups and users that stand for everybody, or for every pod of the cluster. OpenShift has all its users in the one with `oauth`. */
+const EVERYBODY = /^system:(?:anonymous|unauthenticated|authenticated(?::oauth)?|serviceaccounts)$/;
 /** What Kubernetes itself gives to everybody. */
 const HARMLESS = new Set(['system:basic-user', 'system:discovery', 'system:public-info-viewer']);
 const ADMINISTRATOR = new Set([
