@@ -1,4 +1,3 @@
-import { STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { OwnVolume, Use } from './candidate.ts';
 import { DISK_MADE_TAG } from './copies.ts';
@@ -105,9 +104,8 @@ function ofOldVolume(own: OwnVolume, match: Match, { lives, impactAt }: Known): 
     );
   if (isReplaced) return { ...UNKNOWN, source, text: 'has a disk that may not be its last one' };
   const isAssumed = isMadeAfter(pv.createdAt, impactAt) && !isDumped(own, match);
-  // an earlier run of this recovery may have made both disk and PersistentVolume, under an earlier incident start
-  const isOfRecovery =
-    cloud?.tags[STEP_TAG] !== undefined && Date.parse(impactAt ?? '') - Date.parse(cloud.createTime) < RECENT;
+  // an earlier attempt at this recovery may have made both disk and PersistentVolume, if the incident start is too late
+  const isOfRecovery = Date.parse(impactAt ?? '') - Date.parse(cloud?.createTime ?? '') < RECENT;
   if ((isAssumed || isOfRecovery) && cloud?.snapshotId !== undefined)
     return { ...UNKNOWN, source, text: `has a disk from ${cloud.snapshotId} that it may never have used` };
   return { ...COMPLETE, source, text: 'still has its disk', ...(isAssumed && { isAssumed }) };

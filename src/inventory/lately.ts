@@ -1,6 +1,6 @@
 import type { PvFacts } from './persistent-volume.ts';
 
-const HOUR = 3_600_000;
+export const HOUR = 3_600_000;
 
 /** Where nobody said when the disaster began, it was within this time. */
 export const LATELY = 7 * 86_400_000;

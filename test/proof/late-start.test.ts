@@ -1,20 +1,21 @@
 import { expect, it } from 'vitest';
-import { volumesBefore } from '../../src/proof/volumes-before.ts';
-import { pvObject } from '../inventory/objects.ts';
-import { stillWorld } from '../inventory/still-world.ts';
-import { AFTER, BEFORE, look, SINCE, WELL } from './shop.ts';
+import { claimObject, pvObject } from '../inventory/objects.ts';
+import { look, readyPod, wrongIn } from './shop.ts';
+
+const volume = (name: string) =>
+  pvObject({ name, handle: name, driver: 'driver.longhorn.io', claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
 
 it.each([
-  [AFTER, 'Bound', AFTER],
-  [BEFORE, 'Bound', AFTER],
-  [BEFORE, 'Released', '2026-11-20T09:30:00Z'],
-])(
-  'an incident start that is said late gives the same proof: a volume of %s, %s since %s',
-  async (creationTimestamp, phase, phaseSince) => {
-    const pv = pvObject({ name: 'other', handle: 'vol-1', claim: 'shop/data-db-0', phase, phaseSince });
-    const world = stillWorld({ objects: [{ ...pv, metadata: { ...pv.metadata, creationTimestamp } }] });
-    const told = async (since?: string) =>
-      look(WELL, [], { before: (await volumesBefore(world, since)) ?? [], chosen: ['shop/data-db-0'] });
-    expect(await told()).toEqual(await told(SINCE));
-  },
-);
+  ['2026-11-20T09:55:00Z', 1],
+  ['2026-11-10T09:55:00Z', 0],
+])('without a cloud, a volume of %s is beside the dump of another one', async (creationTimestamp, count) => {
+  const pv = volume('pvc-new');
+  const objects = [
+    { ...pv, metadata: { ...pv.metadata, creationTimestamp } },
+    claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'pvc-new' }),
+    readyPod('db-0'),
+  ];
+  const files = [{ path: '/m/pv.yaml', text: JSON.stringify(volume('old')) }];
+  const found = wrongIn(await look({ objects, files, noCloud: true }, ['/m']));
+  expect(found.filter((one) => one.includes('less than an hour before the incident start'))).toHaveLength(count);
+});

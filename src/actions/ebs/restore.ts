@@ -206,7 +206,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const doubted =
     askWhichHolder(seen.holders) ??
     askAboutMoved(seen.byHand, choices, oldDisksIn(seen.survey, situation), situation) ??
-    askAboutStrangers(seen, choices, situation) ??
+    askAboutStrangers(seen, [...new Set([...unclear, ...choices])], situation) ??
     blockedByOrphans(choices, seen, situation) ??
     askAboutLate(choices, isGone, situation) ??
     (unclear.length === 0 ? ofOthers : undefined);

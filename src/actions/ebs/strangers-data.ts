@@ -1,16 +1,19 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { clustersOfData } from '../../inventory/cluster-note.ts';
+import { DISK_MADE_TAG, isOfOldVolume } from '../../inventory/copies.ts';
+import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import { BOUND_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
-import type { Choice } from './choose-snapshot.ts';
+import { type Choice, newestOfEach } from './choose-snapshot.ts';
 import { dumpedDiskOf, isOutdated } from './moved-snapshots.ts';
 import { oldDisksIn, withoutOldVolume } from './old-disks.ts';
 import { isCopyOfOtherCluster } from './own-copies.ts';
 
 interface Seen {
+  readonly snapshots: readonly OwnedSnapshot[];
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
   /** As `notedBindings` gives them. */
@@ -19,13 +22,11 @@ interface Seen {
 
 /**
  * Tags or a dump lead a claim to a disk or a snapshot, and a note of drctl says that this has the data of another claim or cluster.
- * Blocked until a person chooses.
+ * Or a late snapshot tells of another disk. Blocked until a person chooses.
  */
-export function askAboutStrangers(
-  { survey, expected, bindings }: Seen,
-  choices: readonly Choice[],
-  situation: Situation,
-): Planned | undefined {
+export function askAboutStrangers(seen: Seen, choices: readonly Choice[], situation: Situation): Planned | undefined {
+  const { survey, expected, bindings } = seen;
+  const late = lateSnapshots(seen, situation);
   const disks = oldDisksIn(survey, situation);
   const snapshots = new Map(choices.map(({ claim, only }) => [claim.name, only]));
   // a wrong binding during this recovery does not change whose disk it was
@@ -42,8 +43,36 @@ export function askAboutStrangers(
     const source = snapshot ?? disk;
     if (source && id !== dumped && isCopyOfOtherCluster(source, situation))
       return ofOtherCluster(of, source, situation);
+    const rivals = (late.get(claim.name) ?? []).filter(({ volumeId }) => volumeId !== id);
+    if (!source || rivals.length === 0) continue;
+    // a choice ends all questions about the claim, so this one has the offers of the next one too
+    const others = choices.flatMap((one) => (one.claim.name === claim.name ? (one.several ?? []) : []));
+    return besideLate(of, source.id, [...rivals, ...others]);
   }
   return undefined;
+}
+
+/** By claim: snapshots from after the incident start, of disks that are gone and whose age nothing tells. A cleanup job often takes such a last one. */
+function lateSnapshots({ survey, snapshots }: Seen, { impactAt }: Situation): Map<string | undefined, CloudSnapshot[]> {
+  const there = new Set(survey.cloud?.volumes.map(({ id }) => id));
+  const gone = snapshots.flatMap(({ snapshot }) => (snapshot.isCopied || there.has(snapshot.volumeId) ? [] : snapshot));
+  const unsure = [...Map.groupBy(gone, ({ volumeId }) => volumeId).values()].filter((all) =>
+    all.every((one) => one.tags[DISK_MADE_TAG] === undefined && !isOfOldVolume(one, all, impactAt)),
+  );
+  return Map.groupBy(
+    newestOfEach(unsure.flat().filter(({ state }) => state !== 'error')),
+    ({ madeFor }) => madeFor.name,
+  );
+}
+
+function besideLate(of: string, id: string, rivals: readonly CloudSnapshot[]): Planned {
+  const why =
+    'another disk of that claim was copied after the incident start, and is gone. It may have been the last one in use, or a new, empty one';
+  const offers = rivals.map(
+    (one) =>
+      `to try ${one.id} of ${one.startTime.slice(0, 16)}Z; only you can tell that it has the data: --choose ${of}=${one.id}`,
+  );
+  return asked(of, id, why, offers);
 }
 
 function ofOtherClaim(of: string, id: string, { tags, volumeId, startTime }: CloudSnapshot): Planned {

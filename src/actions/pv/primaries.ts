@@ -1,6 +1,7 @@
 import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
 import { textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { DISK_MADE_TAG } from '../../inventory/copies.ts';
 import { isMadeAfter, RECENT } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
@@ -172,7 +173,7 @@ const ONE_ROUND = 3_600_000;
 /** A dump without times may be the latest. */
 const UNDATED = '9999-01-01T00:00:00Z';
 
-/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. drctl also copies idle disks, so its own snapshots count only where the disk is gone. */
+/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. drctl also copies idle disks, so its own snapshots count only where the disk is gone. So does a later one, unless its disk was new. */
 export function lastCopies(
   namespace: string,
   {
@@ -185,8 +186,12 @@ export function lastCopies(
   const there = new Set(survey.cloud?.volumes.map(({ id }) => id));
   const inCloud = copies
     .filter(({ tags, volumeId }) => tags[STEP_TAG] === undefined || !there.has(volumeId))
-    .filter(({ startTime }) => !isMadeAfter(startTime, impactAt))
-    .flatMap(({ madeFor: { name }, startTime }) => (name === undefined ? [] : [[name, startTime] as const]));
+    .filter(
+      ({ startTime, volumeId, tags }) =>
+        !isMadeAfter(startTime, impactAt) || (!there.has(volumeId) && !isMadeAfter(tags[DISK_MADE_TAG], impactAt)),
+    )
+    .map(({ madeFor: { name }, startTime }) => ({ name, at: isMadeAfter(startTime, impactAt) ? UNDATED : startTime }))
+    .flatMap(({ name, at }) => (name === undefined ? [] : [[name, at] as const]));
   const dated = new Set(copies.map(({ volumeId }) => volumeId));
   const dumped = sourcesBefore(manifests, namespace, impactAt)
     .filter(({ handle }) => !dated.has(handle))

@@ -128,3 +128,15 @@ test('each further copy keeps the cluster that its data came from', async () => 
   ])
     expect(JSON.stringify(changesIn(planned))).toContain('"drctl/source-cluster":"staging"');
 });
+
+const last = { ...taken('files'), id: 'snap-last', volumeId: 'vol-last', startTime: '2026-11-20T10:05:00Z' };
+const ofNew = { ...last, tags: { ...last.tags, 'drctl/disk-made': '2026-11-20T10:02:00Z' } };
+
+test.each([
+  ['an earlier disk', [stale], [last], true],
+  ['the snapshot of an earlier disk', [], [taken('files'), last], true],
+  ['an earlier disk, and is of a new one', [stale], [ofNew], false],
+])('a snapshot from after the incident start is beside %s', async (_, volumes, snapshots, isOffered) => {
+  const planned = await planIn(ebsRestore, GIVEN, { objects: [nodeObject()], volumes, snapshots }, TOLD);
+  expect(JSON.stringify(planned).includes('--choose shop/files=snap-last')).toBe(isOffered);
+});

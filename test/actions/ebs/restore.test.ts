@@ -12,10 +12,11 @@ function snapshot(id: string, name: string, startTime: string, more: Partial<Ec2
   return { id, volumeId: 'vol-gone', state: 'completed', startTime, tags, ...more };
 }
 
+const LATE = snapshot('snap-late', 'data-kafka-0', '2026-11-20T11:00:00Z', { volumeId: 'vol-empty' });
 const NIGHTLY = [
   snapshot('snap-old', 'data-kafka-0', '2026-11-18T03:00:00Z'),
   snapshot('snap-new', 'data-kafka-0', '2026-11-20T03:00:00Z'),
-  snapshot('snap-late', 'data-kafka-0', '2026-11-20T11:00:00Z', { volumeId: 'vol-empty' }),
+  { ...LATE, tags: { ...LATE.tags, 'drctl/disk-made': '2026-11-20T10:30:00Z' } },
   snapshot('snap-open', 'data-kafka-0', '2026-11-20T09:00:00Z', { state: 'error' }),
 ];
 const planWith = (still: Still, situation = IMPACT) =>

@@ -39,7 +39,7 @@ interface Way {
   readonly taken?: string;
   readonly diskMade?: string;
   readonly released?: string;
-  /** When drctl made its disk, before the incident start. */
+  /** When somebody restored its disk, before the incident start. */
   readonly restored?: string;
   /** When a snapshot was taken of a later disk of the claim, which is gone. */
   readonly followed?: string;
@@ -56,7 +56,6 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
   const { taken, diskMade, released, driver, isNew = taken !== undefined, isFilled = taken !== undefined } = way;
   const isBound = isByHand && released === undefined;
   const createTime = isNew ? AFTER : (way.restored ?? BEFORE);
-  const made = way.restored ? { 'drctl/step': 'prod/restore' } : {};
   const id = `${driver ? 'image' : 'vol'}-${name}${isNew ? '-new' : ''}`;
   const pv = pvObject({ name, handle: id, claim: `shop/${name}`, uid: `uid-${name}`, ...(driver && { driver }) });
   const status = { phase: isBound ? 'Bound' : 'Released', lastPhaseTransitionTime: released ?? SINCE };
@@ -67,7 +66,7 @@ function memberOf(name: string, way: Way, isByHand: boolean) {
       ...(isBound ? [claimObject({ name, volumeName: name, uid: `uid-${name}`, createdAt: AFTER })] : []),
     ],
     volumes: [
-      ...(driver ? [] : [ec2Volume(id, { createTime, tags: made, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
+      ...(driver ? [] : [ec2Volume(id, { createTime, tags: {}, ...(isFilled && { snapshotId: `snap-${name}` }) })]),
       ...(diskMade ? [ec2Volume(`vol-${name}`, { createTime: diskMade })] : []),
     ],
     snapshots: [

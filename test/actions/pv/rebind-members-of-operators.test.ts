@@ -12,7 +12,7 @@ it.each([
   ['its snapshot is much newer', { 'orders-1': '01:00', 'orders-4': '03:00' }, 'blocked'],
   ['both are of one round', { 'orders-1': '03:00', 'orders-4': '03:01' }, 'blocked'],
   ['the other one had a disk hours ago', { 'orders-1': '03:00', 'orders-4': '01:00' }, 'blocked'],
-  ['its snapshot is from after the incident start', { 'orders-4': '11:00' }, 'changes'],
+  ['its snapshot is from after the incident start', { 'orders-4': '11:00' }, 'blocked'],
   ['it is of another database', { 'users-4': '03:00' }, 'changes'],
 ])('one member of CloudNativePG has a volume, and %s', async (_, times, effect) => {
   const snapshots = Object.entries(times).map(([claim, time]) =>
