@@ -1,8 +1,9 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { type DiskScope, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
-import { LATELY } from '../inventory/lately.ts';
+import { LATELY, RECENT } from '../inventory/lately.ts';
 import { laterCopies } from '../inventory/later-life.ts';
+import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
@@ -26,13 +27,12 @@ export async function snapshotsBeside(
   );
 }
 
-/** It was made from a snapshot since the disaster, or made empty in the days before. */
-function isInDoubt({ createTime, snapshotId }: CloudVolume, at: Pick<Indexed, 'since' | 'now'>): boolean {
+/** It was made from a snapshot since the disaster, or in the days before: empty, or by an earlier run. */
+function isInDoubt({ createTime, snapshotId, tags }: CloudVolume, at: Pick<Indexed, 'since' | 'now'>): boolean {
   if (isSince(createTime, at)) return snapshotId !== undefined;
-  return (
-    snapshotId === undefined &&
-    Date.parse(createTime) > (at.since === undefined ? at.now : Date.parse(at.since)) - LATELY
-  );
+  if (snapshotId !== undefined)
+    return tags[STEP_TAG] !== undefined && Date.parse(at.since ?? '') - Date.parse(createTime) < RECENT;
+  return Date.parse(createTime) > (at.since === undefined ? at.now : Date.parse(at.since)) - LATELY;
 }
 
 /** The claim is on a disk that looks right, and one of its snapshots from before the disaster may have better data. */
