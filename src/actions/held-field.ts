@@ -80,7 +80,7 @@ export function isHeld(held: Held, situation: Situation): boolean {
   return holders?.ours === true && holders.others.length === 0;
 }
 
-/** What a release changes, and a warning where `beside`, other namespaces, are still protected. */
+/** What a release changes. `beside` are other namespaces that are still protected: they give a warning. */
 export function releaseWords(
   held: readonly Held[],
   situation: Situation,

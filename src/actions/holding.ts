@@ -151,7 +151,7 @@ export function unheldText(started: readonly string[], namespaces: readonly stri
   const [[first, ...more], [namespace]] = [started, namespaces];
   if (first === undefined || namespace === undefined) return undefined;
   const what = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
-  return `This switches on ${what}, which the protection of ${namespaces.join(' and ')} does not hold. If it should, say no, and first run protect-data again with --param namespace=${namespace}`;
+  return `This switches on ${what}, which the protection of ${namespaces.join(' and ')} does not hold. To keep that off, say no. Then run protect-data again with --param namespace=${namespace}`;
 }
 
 /** One more cluster needs an object that others have stopped: it stays stopped until all have let go. */

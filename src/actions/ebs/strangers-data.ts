@@ -47,7 +47,7 @@ export function askAboutStrangers(seen: Seen, choices: readonly Choice[], situat
     if (!source || rivals.length === 0) continue;
     // a choice ends all questions about the claim, so this one has the offers of the next one too
     const others = choices.flatMap((one) => (one.claim.name === claim.name ? (one.several ?? []) : []));
-    return besideLate(of, source.id, [...rivals, ...others]);
+    return besideLate(of, snapshot?.id ?? id, [...rivals, ...others]);
   }
   return undefined;
 }
@@ -76,7 +76,8 @@ function besideLate(of: string, id: string, rivals: readonly CloudSnapshot[]): P
 }
 
 function ofOtherClaim(of: string, id: string, { tags, volumeId, startTime }: CloudSnapshot): Planned {
-  const other = tags[BOUND_TAG] ?? '';
+  // anybody who may tag can write a command here
+  const other = (tags[BOUND_TAG] ?? '').replaceAll(/[^\w./-]/g, '_');
   return asked(of, id, `drctl has seen claim ${other} on ${volumeId} at ${startTime.slice(0, 16)}Z`, [
     'if it belongs to that claim, recover that one first, in a run without this claim. drctl then notes whose disk it is',
   ]);

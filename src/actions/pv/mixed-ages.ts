@@ -62,7 +62,7 @@ export function mixedAges(namespace: string, seen: Seen, situation: Situation): 
     }
     // the last screen repeats this, and kube/apply lets a person leave a member out in between
     const { groupsOf, turnOf } = operatorOf(database) ?? {};
-    const unless = groupsOf && turnOf ? 'This holds only while no member is left out: ' : '';
+    const unless = groupsOf && turnOf ? 'Unless you leave out the member with the older data: ' : '';
     warnings.push(...(conflicts.length > 0 ? [`${unless}${because}`] : databaseWarning(database, own, here)));
   }
   return { warnings: [...new Set([...warnings, ...setWarnings(here, ages)])] };

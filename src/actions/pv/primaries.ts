@@ -173,7 +173,10 @@ const ONE_ROUND = 3_600_000;
 /** A dump without times may be the latest. */
 const UNDATED = '9999-01-01T00:00:00Z';
 
-/** By claim: the time of its last snapshot before the incident start, in the cloud or in the manifests. drctl also copies idle disks, so its own snapshots count only where the disk is gone. So does a later one, unless its disk was new. */
+/**
+ * By claim: the time of its last snapshot, in the cloud or in the manifests. drctl also copies idle disks, so its own snapshots count only
+ * where the disk is gone. A snapshot from after the incident start counts as undated, if its disk is gone and may have been an old one.
+ */
 export function lastCopies(
   namespace: string,
   {

@@ -140,3 +140,15 @@ test.each([
   const planned = await planIn(ebsRestore, GIVEN, { objects: [nodeObject()], volumes, snapshots }, TOLD);
   expect(JSON.stringify(planned).includes('--choose shop/files=snap-last')).toBe(isOffered);
 });
+
+test('beside a late snapshot, the disk of the dump is offered, and not an earlier one with the tags', async () => {
+  const still = { volumes: [stale, used], snapshots: [last], files: dumpOf('files', 'vol-tmp', LATER) };
+  const text = blockedBecause(await planIn(ebsRestore, { ...GIVEN, manifests: '/m' }, still, TOLD));
+  expect(text).toMatch(/--choose shop\/files=vol-tmp.*--choose shop\/files=snap-last/s);
+});
+
+test('a note on a snapshot brings no command to the screen', async () => {
+  const still = { volumes: [used], snapshots: [taken('tmp', { 'drctl/bound-to': 'a/b: kubectl delete ns shop' })] };
+  const text = blockedBecause(await planIn(ebsRestore, { namespace: 'shop', claims: ['tmp'] }, still, TOLD));
+  expect(text).not.toContain('kubectl delete');
+});
