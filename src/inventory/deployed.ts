@@ -28,9 +28,8 @@ export function applicationOf({ apiVersion, kind, metadata }: KubeObject): strin
  * deployer, for a caller who knows more than the marks tell.
  */
 export function writtenBackOf(pv: KubeObject, by = deployerOf(pv)): WrittenBack | undefined {
-  const applied = pv.metadata.annotations?.[LAST_APPLIED];
-  if (applied === undefined) return by === undefined ? undefined : { by };
-  const policy = policyIn(applied);
+  if (pv.metadata.annotations?.[LAST_APPLIED] === undefined) return by === undefined ? undefined : { by };
+  const policy = textAt(lastAppliedOf(pv.metadata.annotations), 'spec', 'persistentVolumeReclaimPolicy') ?? 'Retain';
   return policy === 'Retain' ? undefined : { by: by ?? 'kubectl apply', policy };
 }
 
@@ -96,11 +95,12 @@ function managerOf({ metadata }: KubeObject): string | undefined {
   return MANAGERS.find(([prefix]) => names.some((name) => name.startsWith(prefix)))?.[1];
 }
 
-function policyIn(applied: string): string {
+/** The manifest that kubectl or Argo CD has applied last. Undefined where the object does not keep it, or it is no JSON. */
+export function lastAppliedOf(annotations: Readonly<Record<string, string>> = {}): unknown {
   try {
-    return textAt(JSON.parse(applied), 'spec', 'persistentVolumeReclaimPolicy') ?? 'Retain';
+    return JSON.parse(annotations[LAST_APPLIED] ?? '');
   } catch {
-    return 'Retain';
+    return undefined;
   }
 }
 

@@ -4,6 +4,7 @@ import { UNFREEZING } from '../../model/hold-mark.ts';
 import type { Json } from '../../model/json.ts';
 import type { Situation } from '../../model/action.ts';
 import { holdFields, type KnownObject, releaseFields } from '../holding.ts';
+import { clusterLabelOf } from './clusters.ts';
 import type { ControllerFacts } from './controllers.ts';
 import { FROZEN } from './note.ts';
 import { ARGO_API, type ApplicationFacts, isCascading, REFRESH } from './survey.ts';
@@ -16,7 +17,7 @@ type At = Situation['endpoint'];
  */
 export function takeAutomation(one: ApplicationFacts, situation: Situation): Change {
   const automated: Json = one.automated ?? null;
-  const note = JSON.stringify({ automated, by: situation.address });
+  const note = JSON.stringify({ automated, by: situation.address, to: clusterLabelOf(one.to) });
   const hold = holdFields(one.annotations, situation);
   return patchObject({
     object: applicationRef(one, situation.endpoint),

@@ -10,6 +10,8 @@ export interface FreezeNote {
   readonly replicas?: number;
   /** `target/step` that took it away. */
   readonly by?: string;
+  /** The cluster to which the Application deployed then, as `clusterLabelOf` names it. */
+  readonly to?: string;
 }
 
 export function noteOf(text: string): FreezeNote {
@@ -20,10 +22,11 @@ export function noteOf(text: string): FreezeNote {
     return {};
   }
   if (!isJsonObject(note)) return {};
-  const { automated, replicas, by } = note;
+  const { automated, replicas, by, to } = note;
   return {
     ...(automated !== undefined && { automated }),
     ...(typeof replicas === 'number' && { replicas }),
     ...(typeof by === 'string' && { by }),
+    ...(typeof to === 'string' && { to }),
   };
 }

@@ -34,7 +34,7 @@ interface Finding extends Pick<Guard, 'name' | 'overridable'>, Omit<Reason, 'gua
   readonly found: Json;
 }
 
-function reasonOf(one: ApplicationFacts, { name, overridable, found, because, next }: Finding): Reason {
+export function reasonOf(one: ApplicationFacts, { name, overridable, found, because, next }: Finding): Reason {
   return { guard: { name, object: one.name, evidence: digestOf({ name, found }), overridable }, because, next };
 }
 
@@ -115,57 +115,34 @@ export function reasonsAgainst(
 }
 
 /**
- * In a failover somebody may point a frozen Application at another cluster. That cluster has not marked it, and may have stopped all others
- * that deploy to the same namespace. Parents of both clusters deploy to the hub, so that place says nothing.
+ * In a failover somebody may point a frozen Application at another cluster. To switch it on is then a change on that cluster. That one has not marked it, and
+ * may have stopped all others that deploy to the same namespace.
  */
-export function intoProtected(one: ApplicationFacts, all: readonly ApplicationFacts[]): Reason[] {
-  if (!isOursAlone(one) || one.cluster === 'own' || isInCluster(one.to)) return [];
+export function intoOtherCluster(one: ApplicationFacts, all: readonly ApplicationFacts[]): Reason[] {
+  if (!isOursAlone(one) || one.cluster === 'own') return [];
   const cluster = clusterLabelOf(one.to);
+  const next = [
+    'to keep it off, run protect-data for that cluster, so that it holds this Application too. Then resume',
+  ];
+  const holder = protectorOf(one, all);
+  if (holder !== undefined) {
+    const because = `Application ${one.name} deploys to ${cluster}, where ${holder} has stopped Argo CD. It would sync there`;
+    return [reasonOf(one, { name: 'protected', overridable: true, found: cluster, because, next })];
+  }
+  const { to = cluster } = noteOf(one.frozen ?? '');
+  if (to === cluster) return [];
+  const because = `Application ${one.name} deployed to ${to} when it was stopped. It now deploys to ${cluster}, and would sync there`;
+  return [reasonOf(one, { name: 'destination', overridable: true, found: cluster, because, next })];
+}
+
+/** Who has stopped another Application with the same cluster and namespace. Parents of all clusters deploy to the hub, so that place says nothing. */
+function protectorOf(one: ApplicationFacts, all: readonly ApplicationFacts[]): string | undefined {
+  if (isInCluster(one.to)) return undefined;
   const [holder] = all
-    .filter(
-      ({ to, namespaces }) =>
-        clusterLabelOf(to) === cluster && namespaces.some((name) => one.namespaces.includes(name)),
-    )
+    .filter(({ to }) => clusterLabelOf(to) === clusterLabelOf(one.to))
+    .filter(({ namespaces }) => namespaces.some((name) => one.namespaces.includes(name)))
     .flatMap(({ holders }) => (holders?.ours ? [] : (holders?.others ?? [])));
-  if (holder === undefined) return [];
-  const because = `Application ${one.name} deploys to ${cluster}, where ${holder} has stopped Argo CD. It would sync there`;
-  const next = ['run protect-data for that cluster once more, so that it holds this Application too. Then resume'];
-  return [reasonOf(one, { name: 'protected', overridable: true, found: cluster, because, next })];
-}
-
-/**
- * A person may have switched a child off by hand, and so the freeze left no note on it. Its parent gives it back what Git says. drctl cannot see
- * whether that has auto-sync and prune, so a person may override these reasons. `released` are the Applications of the step.
- */
-export function startedByParents(released: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): Reason[] {
-  const syncing = new Set(
-    released.filter((one) => isOursAlone(one) && isJsonObject(noteOf(one.frozen ?? '').automated)),
-  );
-  const off = new Map(
-    all
-      .filter((one) => !one.acts && !isJsonObject(noteOf(one.frozen ?? '').automated))
-      .map((one) => [`Application ${one.namespace}/${one.objectName}`, one]),
-  );
-  const reasons: Reason[] = [];
-  for (const parent of syncing)
-    for (const child of parent.differing.flatMap((label) => off.get(label) ?? [])) {
-      if (!syncing.has(child)) reasons.push(...onceStarted(child, parent));
-      syncing.add(child);
-    }
-  return reasons;
-}
-
-function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[] {
-  const labels = child.prunable.flatMap(({ kind, label }) => (STATEFUL.has(kind) ? label : []));
-  const [first, ...more] = labels;
-  if (first === undefined && child.blind === undefined) return [];
-  const harm =
-    first === undefined
-      ? `Nobody knows what it would prune: Argo CD could not compare it with its source (${child.blind ?? ''})`
-      : `With prune, it then deletes ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
-  const because = `Application ${child.name} is off, and differs from Git: the sync of ${parent.name} may switch it on. ${harm}`;
-  const next = ['mend its source, or switch its auto-sync off in Git too', lookHint(child)];
-  return [reasonOf(child, { name: 'child', overridable: true, found: [...labels, child.blind ?? ''], because, next })];
+  return holder;
 }
 
 /** Whether its sync gives other Applications what Git says of them now: perhaps another source or destination. */
@@ -202,7 +179,7 @@ function sourceHint({ objectName, namespace, parents }: ApplicationFacts): strin
 }
 
 /** Once the source is mended, Argo CD looks again by itself only minutes later. */
-function lookHint({ objectName, namespace }: ApplicationFacts): string {
+export function lookHint({ objectName, namespace }: ApplicationFacts): string {
   return `when that is mended: kubectl annotate -n ${namespace} applications.argoproj.io ${objectName} ${REFRESH}=normal`;
 }
 

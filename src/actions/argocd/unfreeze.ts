@@ -22,9 +22,10 @@ import {
   scopeInput,
   surveyArgo,
 } from './survey.ts';
+import { startedByParents } from './unfreeze-children.ts';
 import { itemsOf } from './unfreeze-items.ts';
 import {
-  intoProtected,
+  intoOtherCluster,
   isOursAlone,
   noteLine,
   noteOfWords,
@@ -33,7 +34,6 @@ import {
   type Reason,
   reasonsAgainst,
   rewritesChildren,
-  startedByParents,
 } from './unfreeze-reasons.ts';
 import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
@@ -178,7 +178,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     : undefined;
   const reasons = [
     ...applications.flatMap((one) => reasonsAgainst(one, applications, unfinished, anywhere)),
-    ...applications.flatMap((one) => intoProtected(one, survey.all)),
+    ...applications.flatMap((one) => intoOtherCluster(one, survey.all)),
     ...startedByParents(applications, survey.all),
     ...(ofSets ? [ofSets] : []),
   ].filter(({ guard }) => !isOverridden(guard, situation));

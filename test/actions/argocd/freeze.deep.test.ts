@@ -32,6 +32,7 @@ it('stops what deploys there and everything above it, from the roots down, and k
     expect(JSON.parse(found?.metadata.annotations?.['drctl/freeze'] ?? '')).toEqual({
       automated: { prune: true, selfHeal: true },
       by: 'sandbox/step',
+      to: 'https://kubernetes.default.svc',
     });
   }
   place.commit({ ...FILES, 'shop/b.yaml': config('b') });

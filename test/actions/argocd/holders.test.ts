@@ -47,6 +47,20 @@ describe('what two clusters have stopped', () => {
     expect(hub.acting).toEqual(['east-shop', 'west-shop']);
   });
 
+  it.each([{ server: WEST }, { name: 'standby' }, { name: 'in-cluster' }])(
+    'asks before it starts an Application that was pointed at %j since',
+    async (to) => {
+      const hub = new Hub(app('shop', { server: EAST }));
+      await freezeFor(hub, 'east');
+      Object.assign(hub.find('shop')['spec'] ?? {}, { destination: { ...to, namespace: 'shop' } });
+      const asked = await hub.carryOut('unfreeze', ALL, of('east'));
+      expect(asked).toMatchObject({ guards: [{ name: 'destination' }] });
+      expect(hub.acting).toEqual([]);
+      await hub.carryOut('unfreeze', ALL, of('east', overriding(asked, 'destination:shop')));
+      expect(hub.acting).toEqual(['shop']);
+    },
+  );
+
   it('objects to an undo of the freeze, which would not have Argo CD compare first', async () => {
     const hub = layOut();
     await freezeFor(hub, 'west');

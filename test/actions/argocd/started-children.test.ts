@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { argocdUnfreeze } from '../../../src/actions/argocd/unfreeze.ts';
+import { LAST_APPLIED } from '../../../src/inventory/deployed.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { planIn, SITUATION } from '../planning.ts';
 import { ALL, app, controller, guardsOf } from './hub.ts';
@@ -21,13 +23,41 @@ it.each([
   ['prunes nothing', deploys('shop'), [off('shop', {})], []],
   ['is off in Git too', deploys('shop', 'Synced'), [off('shop', PRUNES)], []],
 ])('a person has switched off a child that %s', async (_, status, children, stopped) => {
-  const root = off('root', status);
-  const annotations = { 'drctl/freeze': JSON.stringify({ automated: {}, by: `${SITUATION.target}/freeze` }) };
+  expect(await stoppedChildren(status, children)).toEqual(stopped);
+});
+
+const applied = (automated: JsonObject) => ({
+  [LAST_APPLIED]: JSON.stringify({ spec: { syncPolicy: { automated } } }),
+});
+
+it.each([
+  ['a person has removed its prune', frozen(off('shop', PRUNES), applied({ prune: true })), ['shop']],
+  ['it keeps no manifest', frozen(off('shop', PRUNES)), ['shop']],
+  ['it was started without prune since', frozen(app('shop', { automated: {}, status: PRUNES })), ['shop']],
+  ['it is newer than the freeze', app('shop', { automated: {}, status: PRUNES }), ['shop']],
+  ['its manifest has no prune either', frozen(off('shop', PRUNES), applied({})), []],
+  ['it has nothing to prune', frozen(off('shop', {})), []],
+])('a parent may give prune to a child: %s', async (_, child, stopped) => {
+  expect(await stoppedChildren(deploys('shop'), [child])).toEqual(stopped);
+});
+
+it('a parent reaches a grandchild that is off through a child that syncs', async () => {
+  const children = [app('team', { status: deploys('shop') }), off('shop', PRUNES)];
+  expect(await stoppedChildren(deploys('team'), children)).toEqual(['shop']);
+});
+
+/** It had auto-sync without prune. */
+function frozen(object: KubeObject, more: Record<string, string> = {}): KubeObject {
+  const annotations = { 'drctl/freeze': JSON.stringify({ automated: {}, by: `${SITUATION.target}/freeze` }), ...more };
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+async function stoppedChildren(status: JsonObject, children: readonly KubeObject[]): Promise<string[]> {
   const objects = [
     controller('argocd-application-controller', 'StatefulSet'),
-    { ...root, metadata: { ...root.metadata, annotations } },
+    frozen(off('root', status)),
     ...children,
   ];
   const guards = guardsOf(await planIn(argocdUnfreeze, ALL, { objects }));
-  expect(guards.flatMap(({ name, object }) => (name === 'child' ? object : []))).toEqual(stopped);
-});
+  return guards.flatMap(({ name, object }) => (name === 'child' ? object : []));
+}

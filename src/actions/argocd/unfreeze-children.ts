@@ -1,0 +1,57 @@
+import { isDeepStrictEqual } from 'node:util';
+import { lastAppliedOf } from '../../inventory/deployed.ts';
+import { fieldOf } from '../../inventory/fields.ts';
+import { isJsonObject, type Json } from '../../model/json.ts';
+import { noteOf } from './note.ts';
+import type { ApplicationFacts } from './survey.ts';
+import { isOursAlone, lookHint, prunes, type Reason, reasonOf, STATEFUL } from './unfreeze-reasons.ts';
+
+/**
+ * The sync of a parent gives each child that differs the policy that Git has. A person may have switched the child off by hand, or removed only `prune`.
+ * drctl cannot read Git, so a person may override these reasons. `released` are the Applications of the step.
+ */
+export function startedByParents(released: readonly ApplicationFacts[], all: readonly ApplicationFacts[]): Reason[] {
+  const syncing = new Set(released.filter((one) => isOursAlone(one) && isJsonObject(policyOf(one))));
+  const byLabel = new Map(all.map((one) => [`Application ${one.namespace}/${one.objectName}`, one]));
+  const reasons = new Map<ApplicationFacts, Reason[]>();
+  // a Set also gives what is added while it is read
+  for (const parent of syncing)
+    for (const child of parent.differing.flatMap((label) => byLabel.get(label) ?? [])) {
+      if (!reasons.has(child) && mayGetPrune(child)) reasons.set(child, onceStarted(child, parent));
+      syncing.add(child);
+    }
+  return [...reasons.values()].flat();
+}
+
+/** Its auto-sync after the unfreeze, before any parent writes to it. Null: it is off. */
+function policyOf({ acts, automated, frozen = '' }: ApplicationFacts): Json {
+  if (automated) return acts ? automated : null;
+  return noteOf(frozen).automated ?? null;
+}
+
+function mayGetPrune(child: ApplicationFacts): boolean {
+  const automated = policyOf(child);
+  if (prunes({ automated })) return false;
+  // the freeze itself makes a child differ from Git
+  const applied = fieldOf(lastAppliedOf(child.annotations), 'spec', 'syncPolicy', 'automated');
+  return child.frozen === undefined || automated === null || !isDeepStrictEqual(applied, automated);
+}
+
+function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[] {
+  const labels = child.prunable.flatMap(({ kind, label }) => (STATEFUL.has(kind) ? label : []));
+  const [first, ...more] = labels;
+  const isOff = policyOf(child) === null;
+  // the step has Argo CD compare a frozen child again, and stops if that fails
+  const blind = isOff || child.frozen === undefined ? child.blind : undefined;
+  if (first === undefined && blind === undefined) return [];
+  const harm =
+    first === undefined
+      ? `Nobody knows what it would prune: Argo CD could not compare it with its source (${blind ?? ''})`
+      : `With prune, it then deletes ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
+  const because = isOff
+    ? `Application ${child.name} is off, and differs from Git: the sync of ${parent.name} may switch it on. ${harm}`
+    : `Application ${child.name} has no prune now, but the sync of ${parent.name} gives it the policy that Git has. ${harm}`;
+  const advice = isOff ? 'switch its auto-sync off in Git too' : 'check that Git has no prune for it either';
+  const next = [`mend its source, or ${advice}`, lookHint(child)];
+  return [reasonOf(child, { name: 'child', overridable: true, found: [...labels, blind ?? ''], because, next })];
+}
