@@ -18,6 +18,7 @@ import {
   type ReadWorld,
   targetTime,
 } from '../ports/read-world.ts';
+import { bindingsOfNewRoles } from './bindings.ts';
 import { claimsBehind } from './closed-namespaces.ts';
 import { definitionsOf, deployedDefinitions } from './definitions.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
@@ -74,6 +75,7 @@ export async function lookAround(
     ]);
     const guards = changes.some(({ object }) => object.kind === 'Namespace') ? GUARDS : [];
     listed.push(...(await Promise.all(guards.map((read) => objectsOf(read, kube, { needed: false })))));
+    listed.push(await bindingsOfNewRoles(changes, kube));
     const settings = await settingsIn(changes, listed.flat(), kube);
     const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
     const own = read.map((object): Thing => ({ endpoint, object }));

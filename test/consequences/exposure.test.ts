@@ -89,3 +89,28 @@ test.each([
   const tool = make('apps/v1 Deployment shop/tool', { annotations, spec });
   expect(after([tool], scaling(tool, replicas, 2))).toHaveLength(found);
 });
+
+describe('a new role, and a binding that was there before', () => {
+  const role = (what: string, rules: object[] = [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'] }]) =>
+    applying({ ...make(`rbac.authorization.k8s.io/v1 ${what}`), rules }, true);
+  const binding = (what: string, kind: string, subject = 'system:authenticated'): KubeObject => ({
+    ...make(`rbac.authorization.k8s.io/v1 ${what}`),
+    roleRef: { kind, name: 'reader' },
+    subjects: [{ kind: 'Group', name: subject }],
+  });
+  test.each([
+    ['Role shop/reader', binding('RoleBinding shop/all', 'Role')],
+    ['ClusterRole reader', binding('ClusterRoleBinding all', 'ClusterRole', 'system:anonymous')],
+    ['ClusterRole reader', binding('RoleBinding wiki/all', 'ClusterRole')],
+  ])('%s is open where the binding gives it to everybody', (what, old) => {
+    expect(after([old], role(what))).toEqual([`${what}: exposes`]);
+    expect(after([old], role(what, []))).toEqual([]);
+  });
+  test.each([
+    ['is for a team', binding('RoleBinding shop/team', 'Role', 'shop-team')],
+    ['is in another namespace', binding('RoleBinding wiki/all', 'Role')],
+    ['names a ClusterRole', binding('RoleBinding shop/all', 'ClusterRole')],
+  ])('a Role is not open where the binding %s', (_, old) => {
+    expect(after([old], role('Role shop/reader'))).toEqual([]);
+  });
+});

@@ -2,8 +2,13 @@ import { kubeWriteOf } from '../../changes/index.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
+import { BINDINGS, RBAC } from '../bindings.ts';
+import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule } from '../rule.ts';
-import type { Thing } from '../thing.ts';
+import { nameOf, type Thing } from '../thing.ts';
+
+const ROLE = /^(?:Cluster)?Role$/;
 
 /**
  * A container that may do on its node what it likes, and a role for everybody, are an attack that waits
@@ -17,12 +22,12 @@ export const exposure: ConsequenceRule = {
   alone: true,
   concerns: (change) =>
     !change.object.kind.startsWith('PersistentVolume') && (kubeWriteOf(change)?.verb ?? 'delete') !== 'delete',
-  react({ was, is }) {
+  react({ was, is }, view) {
     if (!is) return [];
     const before = was && !beginsToRun(was, is) ? openingsOf(was) : [];
     const opened = openingsOf(is).filter((one) => !before.includes(one));
-    const all = opened.length === 0 && was ? moreRights(was, is) : opened;
-    return all.map((through) => ({ thing: is, effect: 'exposes', through }));
+    const rights = was ? moreRights(was, is) : boundBefore(is, view);
+    return (opened.length === 0 ? rights : opened).map((through) => ({ thing: is, effect: 'exposes', through }));
   },
 };
 
@@ -34,13 +39,26 @@ function beginsToRun({ object: was }: Thing, { object: is }: Thing): boolean {
 
 /** A role that is there may be bound already, also to everybody. Its bindings are not read. */
 function moreRights(was: Thing, is: Thing): string[] {
-  if (!/^(?:Cluster)?Role$/.test(is.object.kind)) return [];
+  if (!ROLE.test(is.object.kind)) return [];
   const had = new Set(rightsOf(was.object));
   const [first, ...more] = rightsOf(is.object).filter((one) => !had.has(one));
   if (first === undefined) return [];
   return [
     `everybody who has this role gets a new right: ${first}${more.length > 0 ? `, and ${more.length} more` : ''}`,
   ];
+}
+
+/** A binding may name a role that is not there. It gives its rights as soon as somebody makes that role. */
+function boundBefore({ endpoint, object: role }: Thing, view: ClusterView): string[] {
+  if (!ROLE.test(role.kind) || rightsOf(role).length === 0) return [];
+  return BINDINGS.flatMap((kind) => view.ofKind(RBAC, kind))
+    .filter((one) => one.endpoint === endpoint && binds(one.object, role))
+    .flatMap((one) => bindingOpenings(one.object).map((text) => `${nameOf(one)} names it already, so ${text}`));
+}
+
+function binds(binding: KubeObject, { kind, metadata }: KubeObject): boolean {
+  const isNamed = textAt(binding, 'roleRef', 'kind') === kind && textAt(binding, 'roleRef', 'name') === metadata.name;
+  return isNamed && (kind === 'ClusterRole' || binding.metadata.namespace === metadata.namespace);
 }
 
 /** As `delete secrets`, or `get configmaps settings` for a rule with names. */
@@ -141,7 +159,7 @@ function verbsOf(rule: unknown): unknown[] {
   const verbs = listAt(rule, 'verbs');
   if (!verbs.includes('*')) return [...verbs];
   const has = (pattern: RegExp): boolean => listAt(rule, 'resources').some((one) => pattern.test(String(one)));
-  const isRbac = listAt(rule, 'apiGroups').some((one) => one === '*' || one === 'rbac.authorization.k8s.io');
+  const isRbac = listAt(rule, 'apiGroups').some((one) => one === '*' || one === RBAC);
   return [
     ...(isRbac && has(/^(?:(?:cluster)?roles|\*)$/) ? ['escalate', 'bind'] : []),
     ...(has(/^(?:users|groups)$/) ? ['impersonate'] : []),
