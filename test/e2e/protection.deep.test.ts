@@ -63,6 +63,16 @@ test('reviews of rights that fail keep nothing from being protected', async () =
   expect(writtenKinds()).toEqual(['persistentvolumes']);
 }, 120_000);
 
+test('a snapshot that an earlier run has taken is not called "Not done"', async () => {
+  const first = documentOf(
+    await place.run([...RUN, '--yes', '--until', 'protect', '--skip', 'retain', '--because', 'a test']),
+  );
+  assertCode(await place.run(['abort', first.run, '--because', 'another shift begins']), 0);
+  await place.fault({ resource: 'selfsubjectaccessreviews' }, { status: { code: 500 } });
+  const { because } = documentOf(await place.run([...RUN, '--yes']));
+  expect(because).toMatch(/^protected, not recovered/);
+});
+
 test('a refusal that no review has foretold: the end says first that not all is protected', async () => {
   const denied = { status: { code: 403, reason: 'Forbidden', message: 'denied by a webhook' } };
   await place.fault({ verb: 'patch', resource: 'persistentvolumes' }, denied);

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Consequence } from '../../src/model/change.ts';
+import { consequenceLines } from '../../src/engine/planning/foreseen.ts';
+import { make, patching } from '../consequences/objects.ts';
 import { standingAnswers } from '../../src/operations/consent.ts';
 import type { Foresight } from '../../src/ports/foresight.ts';
 import { Bench, runbookOf } from './world/bench.ts';
@@ -117,3 +119,16 @@ describe('what follows from a step', () => {
     expect(declined.world.state()).toMatchObject({ boxes: { a: { first: 'on' } } });
   });
 });
+
+it.each(['velero.io/v1 Schedule velero/nightly', 'v1 Secret shop/keys', 'v1 Namespace shop'])(
+  'a doubt about the written object does not say that it is deleted: %s',
+  (what) => {
+    const change = patching(make(what), { metadata: { labels: null } });
+    const doubt = { ...claim('unknown'), through: 'why', may: true } as const;
+    const consequences = [{ ...doubt, object: change.object }, doubt];
+    expect(consequenceLines([{ ...change, consequences }])).toEqual([
+      `may also lose data by the change of ${what.replace(/^\S+ /, '')}: why`,
+      'may also delete PersistentVolumeClaim shop/data-0, and nobody can tell what becomes of the data: why',
+    ]);
+  },
+);

@@ -208,14 +208,23 @@ export function certainDeletions({ consequences = [] }: Change): Consequence[] {
 /** The consequences in words, for a plan or a card: the same of many objects once, with their number. */
 export function consequenceLines(changes: readonly Change[]): string[] {
   const all = changes.flatMap(({ consequences = [] }) => [...consequences]);
+  const ofWritten = new Set(changes.flatMap(doubtsAboutWritten));
   const alike = Map.groupBy(all, (one) =>
-    [one.effect, one.effect === 'deletes' || one.object.kind, one.data, one.may, one.through].join('|'),
+    [one.effect, one.effect === 'deletes' || one.object.kind, one.data, one.may, one.through, ofWritten.has(one)].join(
+      '|',
+    ),
   );
-  return [...alike.values()].flatMap(([first, ...more]) => (first ? [lineOf(first, more)] : []));
+  return [...alike.values()].flatMap(([first, ...more]) => (first ? [lineOf(first, more, ofWritten.has(first))] : []));
+}
+
+/** Where a rule cannot name the data that is in danger, it names the object that is written: a guard, a Secret, a Schedule. That one is not deleted. */
+function doubtsAboutWritten({ object, after, consequences = [] }: Change): Consequence[] {
+  if (after === null) return [];
+  return consequences.filter((one) => one.data === 'unknown' && objectKeyOf(one.object) === objectKeyOf(object));
 }
 
 /** One reason is said once, with the first object of each kind. */
-function lineOf(first: Consequence, more: readonly Consequence[]): string {
+function lineOf(first: Consequence, more: readonly Consequence[], isWritten: boolean): string {
   const { effect, object, through, data, may } = first;
   if (effect === 'exposes') return `${labelOf(object)} is open: ${through}`;
   if (effect === 'empties') return `${labelOf(object)} may start without its data: ${through}`;
@@ -225,6 +234,7 @@ function lineOf(first: Consequence, more: readonly Consequence[]): string {
   const what = kinds.flatMap(([one, ...others]) =>
     one ? `${labelOf(one.object)}${others.length === 0 ? '' : ` and ${others.length} more`}` : [],
   );
+  if (isWritten) return `may also lose data by the change of ${what.join(', ')}: ${through}`;
   return `${may === true ? 'may also delete' : 'also deletes'} ${what.join(', ')}${DATA_WORDS[data]}: ${through}`;
 }
 

@@ -1,5 +1,5 @@
 import { isTask, worstRisk } from '../../model/change.ts';
-import { changesOf, stepsOf, type MissingPermission, type Plan, type PlannedStep } from '../../model/plan.ts';
+import { changesOf, isOpen, stepsOf, type MissingPermission, type Plan, type PlannedStep } from '../../model/plan.ts';
 import type { Phase } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
 import { hasEnded, type RunState } from '../../journal/fold.ts';
@@ -130,7 +130,7 @@ export async function protectOnly(
   context: RunContext,
 ): Promise<void> {
   const meant = steps.filter(({ id }) => leftOutBecause(id, context.skip) === undefined);
-  const left = stepsOf(plan).filter((one) => one.protects && one.effect !== 'satisfied' && !meant.includes(one));
+  const left = stepsOf(plan).filter((one) => one.protects && isOpen(one) && !meant.includes(one));
   const ask = protectQuestion(meant, left, missing, context.target);
   if (!(await context.asker.agrees(ask, 'nothing was done, and nothing is protected'))) return;
   await context.lease.hold();
