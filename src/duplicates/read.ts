@@ -1,4 +1,5 @@
 import { isJsonObject } from '../model/json.ts';
+import { listItemsOf } from '../model/list-items.ts';
 import type { ReadObject, ReadText, Unreadable } from './manifest.ts';
 import { parseText } from './parse.ts';
 import { textOf } from './spelled.ts';
@@ -55,7 +56,7 @@ function flatten(
   take: (placed: Placed) => void,
   problems: Unreadable[],
 ): void {
-  const items = itemsOf(placed.value);
+  const items = listItemsOf(placed.value);
   if (!items) {
     take(placed);
     return;
@@ -66,23 +67,6 @@ function flatten(
   }
   items.forEach((value, index) =>
     flatten({ value, line: itemLines[index] ?? placed.line }, [], depth + 1, take, problems),
-  );
-}
-
-/** The members of a `List` or of a typed list, each with the kind that the list's own name tells where it has none. */
-function itemsOf(value: unknown): unknown[] | undefined {
-  if (!isJsonObject(value)) return undefined;
-  const kind = textOf(value['kind']);
-  const items: unknown = value['items'];
-  if (kind === undefined || !kind.endsWith('List') || !Array.isArray(items)) return undefined;
-  // an object of a custom kind `…List` has a name; a list has none
-  if (isJsonObject(value['metadata']) && textOf(value['metadata']['name']) !== undefined) return undefined;
-  const itemKind = kind.slice(0, -'List'.length);
-  if (itemKind === '') return items;
-  return items.map((item: unknown) =>
-    isJsonObject(item) && item['kind'] === undefined && item['apiVersion'] === undefined
-      ? { apiVersion: value['apiVersion'], kind: itemKind, ...item }
-      : item,
   );
 }
 

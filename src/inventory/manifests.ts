@@ -1,5 +1,6 @@
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { isJsonObject } from '../model/json.ts';
+import { listItemsOf } from '../model/list-items.ts';
 import { DrctlError } from '../model/errors.ts';
 import { commandLine } from '../model/quote.ts';
 import { parseYaml } from '../model/yaml.ts';
@@ -48,16 +49,10 @@ export function manifestsOf(file: SourceFile): Manifest[] {
   const documents = parseYaml({ file: file.path, text: file.text, code: UNREADABLE });
   for (const [index, { value }] of documents.entries()) {
     if (value === null || value === undefined) continue;
-    for (const object of flattened(value))
+    for (const object of listItemsOf(value) ?? [value])
       manifests.push({ object: checked(object, file, index), file: file.path, document: index });
   }
   return manifests;
-}
-
-function flattened(value: unknown): unknown[] {
-  if (!isJsonObject(value)) return [value];
-  const items: unknown = value['items'];
-  return typeof value['kind'] === 'string' && value['kind'].endsWith('List') && Array.isArray(items) ? items : [value];
 }
 
 function checked(value: unknown, file: SourceFile, index: number): KubeObject {
