@@ -1,4 +1,4 @@
-import { isMadeAfter } from './lately.ts';
+import { HOUR, isMadeAfter, SECOND } from './lately.ts';
 import type { Candidate, ExpectedClaim, NewClaims, OwnVolume, Problem } from './candidate.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ClaimFacts } from './claim.ts';
@@ -162,10 +162,6 @@ function unseenProblem(own: OwnVolume, live: ClaimFacts | undefined, question: Q
 export function isWaiting({ phase, volumeName }: ClaimFacts): boolean {
   return phase === 'Pending' && volumeName !== undefined;
 }
-
-/** The API says it to the second. */
-const SECOND = 1_000;
-const HOUR = 3_600_000;
 
 /**
  * A volume that was in use until the disaster was released by it, not before. One that was released earlier may be left from an earlier

@@ -1,7 +1,7 @@
 import { clusterNote } from '../inventory/cluster-note.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
-import { SECOND } from '../inventory/lately.ts';
+import { HOUR, SECOND } from '../inventory/lately.ts';
 import { isProvisioned } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
@@ -196,8 +196,6 @@ function byNameAlone(claims: readonly ClaimFacts[], at: Indexed): string {
     ? ''
     : `; drctl knows ${counted(count, 'disk')} only by name: if somebody has restored a backup under that name, later writes are missing`;
 }
-
-const HOUR = 3_600_000;
 
 /**
  * Nothing tells an old volume from one that was made anew after a disaster that began earlier than the person says. So a volume

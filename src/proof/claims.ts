@@ -21,6 +21,7 @@ import {
   isOnOwnFolder,
   isYoung,
 } from './ground.ts';
+import { afterEarlierVolume } from './late-start.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -127,7 +128,7 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   const other = found.text === OLD ? (besideAnother(claim, pv, at) ?? onOtherNode(claim, pv, at)) : undefined;
   if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
   const disk = at.disks?.get(id ?? '');
-  const later = found.text === OLD ? besideLater(claim, pv, at) : undefined;
+  const later = found.text === OLD ? (besideLater(claim, pv, at) ?? afterEarlierVolume(claim, pv, at)) : undefined;
   return ofAnotherLife(claim, pv, at) ?? later ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
 }
 

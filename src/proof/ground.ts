@@ -88,6 +88,8 @@ export interface Indexed extends Omit<Ground, 'claims' | 'volumes' | 'cloud' | '
   readonly disks?: ReadonlyMap<string, CloudVolume>;
   /** Old volumes of the namespace that were in use until the disaster, by the claim that they wait for. */
   readonly waiting: ReadonlyMap<string, PvFacts>;
+  /** All Released volumes of the namespace, however long ago, by the claim that they had. */
+  readonly left: ReadonlyMap<string, readonly PvFacts[]>;
   /** Bound claims of before the disaster that no pod uses, by `endOf` their name. */
   readonly unused: ReadonlyMap<string, readonly ClaimFacts[]>;
 }
@@ -116,6 +118,10 @@ export function indexOf({ volumes, cloud, namespace, scratch, ...rest }: Ground)
     hasOldLabels: rest.nodes.some(({ hasOldLabel }) => hasOldLabel),
     unused: Map.groupBy(unused, ({ name }) => endOf(name)),
     pvs: new Map(volumes.map((pv) => [pv.name, pv])),
+    left: Map.groupBy(
+      volumes.filter(({ phase, claim }) => phase === 'Released' && claim?.namespace === namespace),
+      ({ claim }) => claim?.name ?? '',
+    ),
     waiting: new Map(waiting.map((pv) => [pv.claim?.name ?? '', pv])),
   };
 }

@@ -1,7 +1,5 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { choiceOf, laterUses, laterUseText } from '../inventory/dumped-uses.ts';
-import { HOUR } from '../inventory/lately.ts';
-import { isProvisioned } from '../inventory/new-volumes.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { isMadeAfter } from '../inventory/lately.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
@@ -76,17 +74,8 @@ function besideDump(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | unde
   const name = `${claim.namespace}/${claim.name}`;
   const dumped = at.dumped.get(claim.name);
   const isOfStandby = at.lost.length > 0 && !isYoung(pv.createdAt ?? '', at);
-  if (dumped === diskOf(pv)) return undefined;
-  if (!isOfStandby) return dumped === undefined ? undefined : madeJustBefore(name, pv, dumped, at);
+  if (dumped === diskOf(pv) || !isOfStandby) return undefined;
   const told = dumped === undefined ? '' : `, and the manifests say that it was on ${dumped}`;
   const text = `Claim ${name} is on ${pv.name}, which this cluster had before ${at.lost.join(' and ')} was lost${told}. If ${pv.name} is right: --choose ${name}=${pv.name}`;
-  return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
-}
-
-/** People often give the time at which they noticed. The empty volume is then a little older than the incident start. */
-function madeJustBefore(claim: string, pv: PvFacts, dumped: string, { since = '' }: Indexed): Finding | undefined {
-  const age = Date.parse(since) - Date.parse(pv.createdAt ?? '');
-  if (!isProvisioned(pv) || !(age >= 0 && age < HOUR)) return undefined;
-  const text = `Claim ${claim} is on ${pv.name}, made less than an hour before the incident start, and the manifests say that it was on ${dumped}. If the incident began earlier, run again with that time. If ${pv.name} is right: --choose ${claim}=${pv.name}`;
   return { state: 'unseen', text, look: `kubectl describe pv ${pv.name}` };
 }

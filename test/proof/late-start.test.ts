@@ -1,12 +1,17 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import type { Still } from '../inventory/still-world.ts';
 import { claimObject, ec2Snapshot, pvObject } from '../inventory/objects.ts';
-import { disk, look, OWN_TAGS, readyPod, WELL, wrongIn } from './shop.ts';
+import { BEFORE, disk, look, OWN_TAGS, readyPod, WELL, wrongIn } from './shop.ts';
+
+const LATE = 'an earlier --incident-start';
 
 const volume = (name: string) =>
   pvObject({ name, handle: name, driver: 'driver.longhorn.io', claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
 
 it.each([
   ['2026-11-20T09:55:00Z', 1],
+  ['2026-11-17T09:55:00Z', 1],
   ['2026-11-10T09:55:00Z', 0],
 ])('without a cloud, a volume of %s is beside the dump of another one', async (creationTimestamp, count) => {
   const pv = volume('pvc-new');
@@ -17,7 +22,36 @@ it.each([
   ];
   const files = [{ path: '/m/pv.yaml', text: JSON.stringify(volume('old')) }];
   const found = wrongIn(await look({ objects, files, noCloud: true }, ['/m']));
-  expect(found.filter((one) => one.includes('less than an hour before the incident start'))).toHaveLength(count);
+  expect(found.filter((one) => one.includes(LATE))).toHaveLength(count);
+});
+
+describe('a claim got an empty disk of EC2 five hours before the incident start', () => {
+  const made = '2026-11-20T05:00:00Z';
+  const empty = pvObject({ name: 'pvc-new', claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
+  const objects = [empty, claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'pvc-new', createdAt: made })];
+  const volumes = [disk('vol-0', { createTime: made })];
+  const dump = (object: KubeObject) => ({ files: [{ path: '/m/dump.yaml', text: JSON.stringify(object) }] });
+  const old = { name: 'pvc-old', handle: 'vol-1', claim: 'shop/data-db-0' };
+  const doubts = async (more: Still, choices = {}): Promise<string[]> => {
+    const world = { objects, volumes, ...more };
+    const found = await look(world, more.files ? ['/m'] : [], { choices, chosen: Object.keys(choices) });
+    return wrongIn(found).filter((one) => one.includes(LATE));
+  };
+
+  it.each<[string, Still]>([
+    ['a dump of a volume', dump(pvObject({ ...old, phase: 'Bound' }))],
+    ['a dump of the claim', dump(claimObject({ name: 'data-db-0', volumeName: 'pvc-old', createdAt: BEFORE }))],
+    ['a Released volume', { objects: [...objects, pvObject({ ...old, phaseSince: made })] }],
+    ['a disk with its tags', { volumes: [...volumes, disk('vol-1', { state: 'available', tags: OWN_TAGS })] }],
+  ])('that disk is doubted beside %s, until a person chooses it', async (_, trace) => {
+    expect(await doubts(trace)).toHaveLength(1);
+    expect(await doubts(trace, { 'shop/data-db-0': 'pvc-new' })).toEqual([]);
+  });
+
+  it('that disk is not doubted where nothing tells of another volume, or the dump has this one', async () => {
+    expect(await doubts({})).toEqual([]);
+    expect(await doubts(dump(empty))).toEqual([]);
+  });
 });
 
 it.each([
