@@ -300,6 +300,7 @@ phases:
         gate:
           {
             confirm: true,
+            checkData: true,
             message: 'Let writes in? From then on there is new data, and going back would lose it',
             decideBy: 3h,
           }
@@ -310,6 +311,7 @@ phases:
         gate:
           {
             confirm: true,
+            checkData: true,
             message: 'Let writes in? From then on there is new data, and going back would lose it',
             decideBy: 3h,
           }

@@ -150,7 +150,7 @@ phases:
         with:
           path: '${{ params.manifests }}'
           exclude: [PersistentVolume, PersistentVolumeClaim]
-        gate: { confirm: true, message: 'Start everything else, and let users in?' }
+        gate: { confirm: true, checkData: true, message: 'Start everything else, and let users in?' }
       - id: ready
         title: Wait until all replicas are available
         uses: kube/wait

@@ -22,3 +22,8 @@ export function worstFirst(findings: readonly Finding[]): Finding[] {
   const order: readonly Finding['state'][] = ['bad', 'unseen', 'ok'];
   return findings.toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
 }
+
+/** What a person accepts by a yes: the first sentence of each doubt. Which pod says why, and in which words, changes from look to look. */
+export function subjectsOf(findings: readonly Finding[]): string[] {
+  return findings.flatMap(({ state, text }) => (state === 'ok' ? [] : (text.split('. ')[0] ?? '')));
+}

@@ -74,6 +74,8 @@ export interface Gate {
   readonly checklist?: readonly string[];
   readonly choose?: { readonly question: string; readonly answers: Readonly<Record<string, string>> };
   readonly message?: string;
+  /** The confirmation first names what the last look would doubt about claims and disks. */
+  readonly checkData?: true;
   /** Before the step unless it says after. */
   readonly at: 'before' | 'after';
   /** Milliseconds from the incident start. */

@@ -41,6 +41,8 @@ export interface Recovered {
   readonly brought?: readonly ObjectRef[];
   /** Those of the target's cluster that held data from before the disaster. Absent: they could not be read then. */
   readonly before?: readonly VolumeBefore[];
+  /** The run is not over, and workloads may still be missing. Only claims, disks and their copies are looked at. */
+  readonly onlyData?: true;
   /** By its names, its disks are told from those of other clusters. */
   readonly cluster?: OwnCluster;
   /** Where the commands go that show what was found. */

@@ -53,7 +53,7 @@ import {
 } from './workloads.ts';
 
 export const prove: Prover = async (recovered, world) => {
-  const { places, manifests, setAside = [] } = recovered;
+  const { places, manifests, setAside = [], onlyData } = recovered;
   const said = await meantIn(manifests, world);
   const { meant, databases, unread } = said;
   const found = withNamed(places, [...meant, ...databases]).map(async (place) => {
@@ -61,14 +61,15 @@ export const prove: Prover = async (recovered, world) => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
         ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
-        ...(await workloadsIn(place, said, world)),
+        ...(onlyData ? [] : await workloadsIn(place, said, world)),
       ];
-      return there.length > 0 || place.isNamedOnly
+      return there.length > 0 || place.isNamedOnly || onlyData
         ? there
         : [{ state: 'bad', text: `Namespace ${place.namespace} has no claim and no pod` }];
     });
     return findings.map((one) => withPlace(one, place.endpoint, recovered));
   });
+  if (onlyData) return [...unread, ...(await Promise.all(found)).flat()];
   const gone = seen(async () => goneFindings(setAside, await disksOf(setAside.filter(isEbsId), world)));
   const own = places.flatMap(({ endpoint, namespace }) => (endpoint === 'cluster' ? namespace : []));
   const deployers = seen(() => deployerFindings(own, world.kube('cluster')));
@@ -169,7 +170,7 @@ function storageOf(namespace: string, kube: KubeReader) {
 
 async function claimsIn(
   { endpoint, namespace }: RecoveredPlace,
-  { since, began, chosen = [], choices = {}, givenUp = [], before = [], setAside = [], cluster }: Recovered,
+  { since, began, chosen = [], choices = {}, givenUp = [], before = [], setAside = [], cluster, onlyData }: Recovered,
   said: FromManifests,
   world: ReadWorld,
 ): Promise<Finding[]> {
@@ -238,11 +239,11 @@ async function claimsIn(
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
-  const idle = idleMemberFindings(said.operated, place, pods, from);
+  const ofPods = onlyData ? [] : [...stuck, ...idleMemberFindings(said.operated, place, pods, from)];
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const overwritten = await overwrittenFindings(left, from, kube);
-  return [gone, missing, overwritten, copied, stuck, idle, refused, stand, crossed].flat();
+  return [gone, missing, overwritten, copied, ofPods, refused, stand, crossed].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -131,6 +131,7 @@ function gateOf(value: Json | undefined): Gate | undefined {
   return {
     at: value['at'] === 'after' ? 'after' : 'before',
     ...(confirm === true || confirm === 'type-target' ? { confirm } : {}),
+    ...(value['checkData'] === true && { checkData: true }),
     ...(isJsonObject(value['choose']) && {
       choose: { question: textOf(choose['question']) ?? '', answers: textsOf(choose['answers']) },
     }),

@@ -35,6 +35,10 @@ const gate = z.strictObject({
     .describe('Named answers, read later as steps.<id>.answer'),
   message: text.optional(),
   at: z.enum(['before', 'after']).optional(),
+  checkData: z
+    .literal(true)
+    .optional()
+    .describe('First look at the claims and disks that were recovered, and name each doubt in the question'),
   decideBy: duration.optional().describe('Time to decide, from the incident start'),
 });
 

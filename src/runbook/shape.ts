@@ -73,6 +73,12 @@ function gateProblems(source: Source, path: Path, raw: JsonObject): Problem[] {
         expected: 'confirm, checklist or choose',
       }),
     ];
+  if (gate['checkData'] !== undefined && gate['confirm'] === undefined)
+    return [
+      source.problem('InvalidValue', 'checkData needs a confirmation', [...path, 'gate', 'checkData'], 'key', {
+        expected: 'confirm: true',
+      }),
+    ];
   const answers = mapOf(gate['choose'])['answers'];
   if (isJsonObject(answers) && Object.keys(answers).length < 2)
     return [

@@ -363,3 +363,12 @@ describe('the last look', () => {
     expect(wrongIn(await look(world))).toEqual([]);
   });
 });
+
+it('before users are let in, it judges the claims and no workload', async () => {
+  const objects = [claim, volume, workload('StatefulSet', 1, 0)];
+  expect(wrongIn(await look({ objects, volumes: [disk('vol-0')] }, [], { onlyData: true }))).toEqual([]);
+  const volumes = [disk('vol-0', { createTime: AFTER })];
+  expect(wrongIn(await look({ objects, volumes }, [], { onlyData: true }))).toEqual([
+    expect.stringContaining('a new, empty disk'),
+  ]);
+});

@@ -149,6 +149,7 @@ function silenceOf({ heardAt, wait, checks, trouble }: LiveStep, now: number): s
 
 function waitLine(lead: string, text: string, wait: Wait, { width, now }: FrameLook): string {
   const progress = wait.progress ? `${progressText(wait.progress)}, ` : '';
+  if (wait.until === undefined) return twoEnds(`  ${lead}: ${text}`, progress, width - INDENT.length);
   const left = formatDuration(wholeSeconds(Math.max(0, wait.until - now)));
   return twoEnds(`  ${lead}: ${text}`, `${progress}until ${clockText(wait.until)} (${left})`, width - INDENT.length);
 }

@@ -6,7 +6,8 @@ import type { Outline } from './outline.ts';
 export interface Wait {
   readonly because: string;
   /** Milliseconds since the epoch: when it is given up, if nothing changes. */
-  readonly until: number;
+  /** Absent: it waits only for answers of servers, and has no limit of its own. */
+  readonly until?: number;
   readonly progress?: Progress;
 }
 
@@ -217,7 +218,7 @@ function insert(steps: LiveStep[], step: LiveStep, parent: string | undefined): 
 function waitOf(data: Notice['data'], limit: number, at: number): Wait {
   const until = at + Math.max(0, limit - Number(data['elapsed']));
   const progress = progressOf(data['progress']);
-  return { because: word(data['because']), until, ...(progress && { progress }) };
+  return { because: word(data['because']), ...(!Number.isNaN(until) && { until }), ...(progress && { progress }) };
 }
 
 function troubleOf(data: Notice['data'], at: number): string {

@@ -76,7 +76,7 @@ export function textOf(notice: Notice): string | undefined {
     case 'step.began':
       return `${at}${text(data['title'])} (${text(data['uses'])})`;
     case 'step.waiting':
-      return `${at}waiting: ${text(data['because'])} (${farText(data, 'limit')})`;
+      return `${at}waiting: ${text(data['because'])}${data['limit'] === undefined ? '' : ` (${farText(data, 'limit')})`}`;
     case 'step.ended':
       return `${at}${text(data['end'])}${text(data['because']) === '' ? '' : `, ${text(data['because'])}`}`;
     case 'step.regressed':

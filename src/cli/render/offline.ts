@@ -65,6 +65,7 @@ function gateNotes(gate: Gate): string[] {
   const when = gate.at === 'after' ? 'asks afterwards' : 'asks';
   const said = gate.message === undefined ? '' : `: ${gate.message}`;
   return [
+    ...(gate.checkData ? ['looks at the recovered claims and their disks, and names each doubt'] : []),
     ...(gate.checklist ? [`${when} to tick: ${gate.checklist.join('; ')}`] : []),
     ...(gate.choose ? [`${when}: ${gate.choose.question} (${Object.keys(gate.choose.answers).join(', ')})`] : []),
     ...(gate.confirm === undefined

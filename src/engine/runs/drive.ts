@@ -34,7 +34,7 @@ import { overridesIn, tellUnusedOverrides, type GivenOverrides } from '../questi
 import { endingOf, endingOfError, type Ending, type RunResult } from './outcome.ts';
 import { recoversAny } from '../planning/plan.ts';
 import { verbsOfKinds } from '../planning/preflight.ts';
-import { prove, volumesBeforeIn } from './prove.ts';
+import { doubtsAboutData, prove, volumesBeforeIn } from './prove.ts';
 import { Recorder } from '../performing/recorder.ts';
 import { stillProtected } from './regressed.ts';
 import { withUnprotected } from './unprotected.ts';
@@ -91,7 +91,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
   const heldUp = new HeldUp(clock);
   const identity = new IdentityGuard(target, world, clock);
   const base = environmentOf(request.parameters, target, request.impactAt);
-  return {
+  const context: RunContext = {
     runbook: request.runbook,
     target,
     interactive: request.interactive,
@@ -144,12 +144,14 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     identity,
     lease: leaseOf(request, recorder, identity),
     checker: request.checker,
+    doubtsAboutData: () => doubtsAboutData(context, request.prover, request.store.blobs),
     verbsOf: verbsOfKinds(kinds),
     host,
     clock,
     skip: request.skip,
     ...(request.given && { given: request.given }),
   };
+  return context;
 }
 
 function leaseOf(request: RunRequest, recorder: Recorder, identity: IdentityGuard): ClusterLease {

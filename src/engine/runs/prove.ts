@@ -1,4 +1,4 @@
-import { isProven, worstFirst, type Finding } from '../../model/proof.ts';
+import { isProven, subjectsOf, worstFirst, type Finding } from '../../model/proof.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { EndangeredClaim, Prover, Recovered } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
@@ -44,6 +44,16 @@ export async function prove(context: Parts, prover: Prover, blobs: Blobs): Promi
     if (answer && answer.value !== 'again') drain.start({ is: 'paused', because: UNPROVEN });
   }
   return false;
+}
+
+/**
+ * What the last look would doubt about the data that the run has brought back so far, the worst first. Once users write to a wrong disk, each way back
+ * loses data. What may still come by itself is left to the last look.
+ */
+export async function doubtsAboutData(context: Parts, prover: Prover, blobs: Blobs): Promise<Finding[]> {
+  const recovered = await recoveredIn(context.recorder.state, context, blobs);
+  const findings = recovered ? await prover({ ...recovered, onlyData: true }, context.planning.world) : [];
+  return worstFirst(findings).filter(({ state, mayCome }) => state !== 'ok' && !mayCome);
 }
 
 /** By the steps that have ended, but for those that were left out. */
@@ -169,8 +179,6 @@ const SHOWN = 3;
 /** It says what a person accepts, and what the steps have told of losses. */
 function questionAbout(findings: readonly Finding[], { steps }: Pick<RunState, 'steps'>) {
   const wrong = findings.filter(({ state }) => state !== 'ok').map(({ text }) => text);
-  // which pod says why, and in which words, changes from look to look
-  const about = wrong.map((text) => text.split('. ')[0] ?? '');
   const more = wrong.length > 1 ? ` (and ${wrong.length - 1} more)` : '';
   const rest = [
     ...wrong.slice(1, SHOWN).map((text) => `Also: ${text}`),
@@ -180,7 +188,7 @@ function questionAbout(findings: readonly Finding[], { steps }: Pick<RunState, '
   return {
     kind: 'trouble' as const,
     step: LOOK,
-    about,
+    about: subjectsOf(findings),
     text: [`${UNPROVEN}. ${wrong[0] ?? ''}${more}`, ...rest].join('\n'),
     choices: [
       { value: 'again', label: 'look again' },

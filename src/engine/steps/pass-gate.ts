@@ -8,6 +8,7 @@ import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { hasUnknown, unknownText } from '../planning/foreseen.ts';
 import type { Ask } from '../questions/question.ts';
+import { lookAtData, withDoubts } from './data-doubts.ts';
 import type { StepLoop } from './step-loop.ts';
 import { verdictOn } from './verdict.ts';
 
@@ -68,14 +69,17 @@ type Covers = boolean | { readonly moved: string };
 export async function askGate(
   gate: Gate,
   planned: PlannedStep,
-  { asker, recorder, target }: Pick<RunContext, 'asker' | 'recorder' | 'target'>,
+  context: Pick<RunContext, 'asker' | 'doubtsAboutData' | 'host' | 'recorder' | 'target'>,
   approves: Covers = false,
 ): Promise<boolean> {
+  const { asker, recorder, target } = context;
+  const doubts = gate.checkData ? await lookAtData(planned.id, context) : undefined;
   const isBegun = (recorder.state.steps[planned.id]?.changes.length ?? 0) > 0;
   const after = gate.at === 'after' || isBegun ? 'what was done stays' : 'nothing of it was done';
   const instead = planned.ifNo === undefined ? '' : `\n${withRunNamed(planned.ifNo, recorder.run)}`;
+  const whenNo = `"no" at ${planned.title}; ${after}${doubts ? `\n${doubts.text}` : ''}${instead}`;
   for (const ask of questionsOf(gate, planned, target.name, approves))
-    if (!(await asker.agrees(ask, `"no" at ${planned.title}; ${after}${instead}`))) return false;
+    if (!(await asker.agrees(withDoubts(ask, doubts), whenNo))) return false;
   return true;
 }
 

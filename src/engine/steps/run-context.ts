@@ -1,4 +1,5 @@
 import type { Change } from '../../model/change.ts';
+import type { Finding } from '../../model/proof.ts';
 import type { CheckSpec, Runbook } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -52,6 +53,8 @@ export interface RunContext {
   readonly identity: IdentityGuard;
   readonly lease: ClusterLease;
   readonly checker: Checker;
+  /** Looks at the claims and disks that the ended steps have recovered. Gives what is wrong or unseen, the worst first. */
+  readonly doubtsAboutData: () => Promise<readonly Finding[]>;
   readonly verbsOf: VerbsOf;
   readonly host: Host;
   readonly clock: Clock;

@@ -8,3 +8,4 @@ phases:
       - {id: b, uses: pv/retain, with: {namespace: shop}, gate: {confirm: yes}}
       - {id: c, uses: pv/retain, with: {namespace: shop}, gate: {choose: {question: which?, answers: {only: one}}}}
       - {id: d, uses: pv/retain, with: {namespace: shop}, gate: {confirm: type-tagret, decideBy: 30}}
+      - {id: e, uses: pv/retain, with: {namespace: shop}, gate: {checklist: [seen], checkData: true}}

@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import type { Finding } from '../../src/model/proof.ts';
+import { standingAnswers } from '../../src/operations/consent.ts';
+import type { Prover } from '../../src/ports/prover.ts';
+import { Bench, runbookOf } from './world/bench.ts';
+import { answers } from './world/host.ts';
+
+const EMPTY: Finding = { state: 'bad', text: 'Claim a is on an empty disk' };
+const OTHER: Finding = { state: 'unseen', text: 'Claim b may have other data' };
+const gate = { confirm: true, at: 'before', checkData: true, message: 'Let users in?' } as const;
+const runbook = runbookOf({ p: { a: { uses: 'toy/bring' } }, q: { open: { gate } } });
+const standing = standingAnswers({ name: 'toy', class: 'staging' }, { yes: true, yesOn: [] }, 'script');
+
+const finding =
+  (...found: Finding[]): Prover =>
+  ({ onlyData }) =>
+    Promise.resolve(onlyData ? found : []);
+
+describe('a gate with checkData', () => {
+  it.each([[[]], [[{ ...EMPTY, mayCome: true } as const]]])(
+    'asks as any other where nothing is in doubt: %j',
+    async (found) => {
+      const result = await new Bench(runbook).run({ prover: finding(...found), standing, script: () => 'nobody' });
+      expect(result).toMatchObject({ exit: 'done' });
+    },
+  );
+
+  it('names the worst doubt first, and no flag answers it', async () => {
+    const bench = new Bench(runbook);
+    const result = await bench.run({ prover: finding(OTHER, EMPTY), standing, script: () => 'nobody' });
+    expect(result).toMatchObject({ exit: 'paused', waitingFor: ['open'] });
+    expect(result.state.openQuestions[0]?.question.text).toMatch(
+      /^THE DATA IS IN DOUBT\. Claim a is on an empty disk\nAnd 1 more doubt\. .* drctl verify .*\nLet users in\?$/,
+    );
+    expect(bench.world.boxes.has('open')).toBe(false);
+  });
+
+  it('says the doubt again after a no, and looks anew at a resume', async () => {
+    const bench = new Bench(runbook);
+    const result = await bench.run({ prover: finding(EMPTY), script: answers({ 'open:confirm': 'no' }) });
+    expect(result.because).toContain(EMPTY.text);
+    expect(await bench.resume({ prover: finding(), standing, script: () => 'nobody' })).toMatchObject({ exit: 'done' });
+  });
+
+  it('takes a yes for no proof', async () => {
+    const prover: Prover = () => Promise.resolve([EMPTY]);
+    const bench = new Bench(runbook);
+    expect(await bench.run({ prover, script: answers({ trouble: 'pause' }) })).toMatchObject({ exit: 'paused' });
+    expect(bench.world.boxes.has('open')).toBe(true);
+  });
+});
