@@ -1,7 +1,7 @@
 import { basisOf } from '../inventory/commits.ts';
 import type { Change, Consequence } from '../model/change.ts';
 import { labelOf } from '../model/object-ref.ts';
-import type { Foresight } from '../ports/foresight.ts';
+import type { Foreseen, Foresight } from '../ports/foresight.ts';
 import { targetTime } from '../ports/read-world.ts';
 import { awakenedBy, idlePrograms } from './awakened.ts';
 import { doubtsWhereClosed } from './closed-namespaces.ts';
@@ -20,7 +20,7 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
  * volume that an earlier one keeps is kept. One that would lose data is never sent, so those after it do not build on it.
  */
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
-  return async (changes, world, cluster) => {
+  return async (changes, world, { cluster, isAtOnce = false } = {}) => {
     const idle = await idlePrograms(changes, world);
     const concerned = changes.filter((change) => idle.length > 0 || rules.some((rule) => rule.concerns(change)));
     if (concerned.every(onlyStops)) return changes.map(() => []);
@@ -28,24 +28,43 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
       idle.length > 0 || concerned.some((change) => rules.some((rule) => rule.alone !== true && rule.concerns(change)));
     const view = mustLook ? await lookAround(concerned, world, cluster) : new ClusterView({ now: targetTime(world) });
     for (const program of idle) view.put(program);
-    return consequencesIn(view, changes, rules);
+    return isAtOnce ? consequencesAtOnce(view, changes, rules) : consequencesIn(view, changes, rules);
   };
 }
 
-/** The same in a view that is there already, which is then as the Changes leave the cluster. */
+/** Each Change also gets the dangers from which only the Changes before it keep it. */
+export function consequencesAtOnce(
+  view: ClusterView,
+  changes: readonly Change[],
+  rules: readonly ConsequenceRule[],
+): Foreseen[][] {
+  const alone = consequencesIn(view, changes.slice(1), rules, 'tried');
+  return consequencesIn(view, changes, rules).map((found, at) => {
+    const isNew = (one: Consequence): boolean =>
+      !found.some(({ object, data }) => data === one.data && labelOf(object) === labelOf(one.object));
+    const dangers = (alone[at - 1] ?? []).filter((one) => isDanger(one) && isNew(one));
+    return [...found, ...dangers.map((one) => ({ ...one, ifAlone: true as const }))];
+  });
+}
+
+function isDanger({ data }: Consequence): boolean {
+  return data === 'lost' || data === 'unknown';
+}
+
+/** The same in a view that is there already, which is then as the Changes leave the cluster, unless they are only `tried`. */
 export function consequencesIn(
   view: ClusterView,
   changes: readonly Change[],
   rules: readonly ConsequenceRule[],
+  how: 'sent' | 'tried' = 'sent',
 ): Consequence[][] {
   return changes.map((change) => {
     const event = eventOf(change, view);
     if (!event) return [];
     // beside other Changes too: no rule may hold up what only stops a deployer, or keep one stopped that has only paused
-    if (onlyStops(change) || change.endsPause) return played(event, view, []);
-    const found = withBasis(played(event, view, rules), event);
-    const isAsked = found.some(({ data }) => data === 'lost' || data === 'unknown');
-    return isAsked
+    if (onlyStops(change) || change.endsPause) return played(event, view, [], how);
+    const found = withBasis(played(event, view, rules, how), event);
+    return found.some(isDanger)
       ? found
       : [...found, ...doubtsWhereClosed(change, view), ...doubtsAboutSnapshots(change, found, view)];
   });
@@ -109,7 +128,7 @@ function played(
   const isSent = how === 'sent' && !consequences.some(({ data }) => data === 'lost');
   for (const { thing, may } of gone.values()) if ((may || !isSent) && dropped.has(thing)) view.put(thing);
   if (!isSent && was) view.put(was);
-  else if (is) view.put(is);
+  else if (isSent && is) view.put(is);
   const lost = new Set(consequences.flatMap((one) => (one.data === 'lost' ? [labelOf(one.object)] : [])));
   const ended = new Set([...gone.values()].flatMap(({ thing, may }) => (may ? [] : [labelOf(refOf(thing))])));
   const asked = new Set<string>();

@@ -6,6 +6,7 @@ import { standingAnswers } from '../../src/operations/consent.ts';
 import type { Foresight } from '../../src/ports/foresight.ts';
 import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
+import { ToySendError } from './world/toy-world.ts';
 
 function claim(data: Consequence['data'], name = 'data-0'): Consequence {
   const object = {
@@ -132,3 +133,24 @@ it.each(['velero.io/v1 Schedule velero/nightly', 'v1 Secret shop/keys', 'v1 Name
     ]);
   },
 );
+
+describe('a Change that is harmless only after another one of its batch', () => {
+  const bench = () => new Bench(runbookOf({ p: { both: { with: { boxes: { a: 'on', b: 'on' } } } } }));
+  const foresight: Foresight = (changes, _, options) =>
+    Promise.resolve(
+      changes.map((__, at) => (at > 0 && options?.isAtOnce ? [{ ...claim('lost'), ifAlone: true }] : [])),
+    );
+
+  it('is not sent while that one fails', async () => {
+    const failing = bench();
+    failing.world.fault = (request) => (/ a( |$)/.test(request) ? new ToySendError('conflict') : undefined);
+    expect(await failing.run({ foresight, script: answers({ trouble: 'pause' }) })).toMatchObject({ exit: 'paused' });
+    expect([...failing.world.boxes.keys()]).toEqual([]);
+  });
+
+  it('is sent once that one has landed', async () => {
+    const working = bench();
+    expect(await working.run({ foresight })).toMatchObject({ exit: 'done' });
+    expect([...working.world.boxes.keys()]).toEqual(['a', 'b']);
+  });
+});

@@ -11,7 +11,7 @@ import type { Foresight } from '../../ports/foresight.ts';
 import type { Host } from '../../ports/host.ts';
 import { CANNOT_SEE, type ReadWorld } from '../../ports/read-world.ts';
 import type { BudgetGuard } from './budget.ts';
-import { newConsequences } from '../planning/foreseen.ts';
+import { type HeldBack, heldBackIn } from '../planning/foreseen.ts';
 import { kindOf } from '../planning/kind-of.ts';
 import type { IdentityGuard } from '../cluster/identity.ts';
 import type { Recorder } from './recorder.ts';
@@ -55,12 +55,11 @@ const AT_ONCE = 96;
 
 /** Performs the ready prefix of each item: Changes of one item in order, items side by side. */
 export async function performItems(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
-  const ready = items.flatMap((item) => item.changes.slice(0, item.ready));
-  const refused = await newConsequences(ready, ex).catch(unlessBlind);
-  if (refused instanceof Error) return { done: 0, moved: [], trouble: refused, unknown: [] };
+  const held = await heldBackIn(items, ex).catch(unlessBlind);
+  if (held instanceof Error) return { done: 0, moved: [], trouble: held, unknown: [] };
   const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);
-  const sum: Sum = { done: 0, moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, refused };
+  const sum: Sum = { done: 0, moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, ...held };
   const chains = items.filter((item) => item.ready > 0).map((item) => limit(() => performChain(step, item, ex, sum)));
   const settled = await Promise.allSettled(chains);
   const failed = settled.find((one) => one.status === 'rejected');
@@ -79,7 +78,7 @@ function unlessBlind(error: unknown): Error {
   throw error;
 }
 
-interface Sum {
+interface Sum extends HeldBack {
   done: number;
   readonly moved: string[];
   /** These only waited too long behind the others. So the others tell the cause, and come first. */
@@ -90,8 +89,6 @@ interface Sum {
   stopped: boolean;
   /** How many Changes of each item this run has begun. */
   readonly begun: Map<string, number>;
-  /** What would follow from these was not shown when they were approved. */
-  readonly refused: ReadonlyMap<Change, string>;
 }
 
 async function performChain(step: string, item: Item, ex: Executor, sum: Sum): Promise<void> {
@@ -103,6 +100,7 @@ async function performChain(step: string, item: Item, ex: Executor, sum: Sum): P
       sum.moved.push(refusal);
       return;
     }
+    if (sum.early.has(change)) return;
     const outcome = await performOne(step, item.key, change, ex, sum.begun).catch((error: unknown) => {
       sum.stopped = true;
       throw error;

@@ -132,22 +132,31 @@ function waitingText(items: readonly Item[]): string {
 
 const NAMED = 5;
 
-/** Of Changes about to be sent: why those may not go whose consequences nobody has seen, or that would lose data by now. */
-export async function newConsequences(
-  changes: readonly Change[],
-  { foresight, world }: Foreseeing,
-): Promise<ReadonlyMap<Change, string>> {
-  const found = await foresight(changes, world);
+/** Which Changes of a batch may not go now. */
+export interface HeldBack {
+  /** With the reason: nobody has seen their consequences, or they would lose data by now. */
+  readonly refused: ReadonlyMap<Change, string>;
+  /** They are harmless only once another Change of the batch has landed. The next plan judges them again. */
+  readonly early: ReadonlySet<Change>;
+}
+
+/** Of the ready Changes of these items, which are about to be sent side by side. */
+export async function heldBackIn(items: readonly Item[], { foresight, world }: Foreseeing): Promise<HeldBack> {
+  const changes = items.flatMap((item) => item.changes.slice(0, item.ready));
+  const found = await foresight(changes, world, { isAtOnce: items.filter(({ ready }) => ready > 0).length > 1 });
   const refused = new Map<Change, string>();
+  const early = new Set<Change>();
   for (const [index, change] of changes.entries()) {
-    const now = { ...change, consequences: found[index] ?? [] };
+    const all = found[index] ?? [];
+    if (all.some(({ ifAlone }) => ifAlone)) early.add(change);
+    const now = { ...change, consequences: all.filter(({ ifAlone }) => !ifAlone) };
     const [loss] = lossesOf(now);
     const [first] = now.consequences;
     if (loss) refused.set(change, refusalOf(now) ?? '');
     else if (first && !isShown(change, now))
       refused.set(change, `${labelOf(change.object)} has consequences by now that were not approved: ${first.through}`);
   }
-  return refused;
+  return { refused, early };
 }
 
 const DATA_LOST = 'data-lost';

@@ -182,7 +182,7 @@ export function planContextOf(
     catalogue: request.catalogue,
     expressions: request.expressions,
     world: request.world,
-    foresight: (changes, world) => request.foresight(changes, world, cluster),
+    foresight: (changes, world, options) => request.foresight(changes, world, { ...options, cluster }),
     target: request.target.name,
     contexts: contextsOf(request.target),
     ...(request.runbook && { runbook: request.runbook.name }),

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { ClusterView } from '../../src/consequences/cluster-view.ts';
+import { consequencesAtOnce } from '../../src/consequences/foresee.ts';
+import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
+import type { Change } from '../../src/model/change.ts';
+import { claimed, deleting, make, NOW, patching, scaling } from './objects.ts';
+
+const db = make('apps/v1 StatefulSet shop/db', {
+  spec: {
+    replicas: 2,
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+  },
+});
+const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' };
+const autoscaler = make('autoscaling/v2 HorizontalPodAutoscaler shop/db', {
+  spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 2 },
+});
+const tenant = make('v1 ConfigMap shop/tenant');
+const [claim = db, volume = db] = claimed('data-db-1', 'Delete', { owners: [tenant] });
+const keepsClaims = patching(db, { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain' } } });
+const keepsDisk = patching(volume, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+const labels = patching(tenant, { metadata: { labels: { team: 'blue' } } });
+
+/** For each Change: what becomes of data if it lands without those before it. */
+function ifAlone(...changes: Change[]): string[][] {
+  const things = [db, autoscaler, tenant, claim, volume].map((object) => ({ endpoint: 'cluster' as const, object }));
+  const found = consequencesAtOnce(new ClusterView({ now: NOW, things }), changes, CONSEQUENCE_RULES);
+  expect(found.flat().filter((one) => !one.ifAlone && one.data === 'lost')).toEqual([]);
+  return found.map((all) => all.flatMap((one) => (one.ifAlone ? `${one.object.name}: ${one.data}` : [])));
+}
+
+it.each([
+  [
+    'an autoscaler after the policy of its set',
+    keepsClaims,
+    patching(autoscaler, { spec: { minReplicas: 1, maxReplicas: 1 } }),
+  ],
+  ['fewer members after the policy of a volume', keepsDisk, scaling(db, 2, 1)],
+  ['the deletion of an owner after the policy of a volume', keepsDisk, deleting(tenant)],
+  ['the deletion of a former owner', patching(claim, { metadata: { ownerReferences: null } }), deleting(tenant)],
+])('a Change is harmless only once an earlier one has landed: %s', (_, first, second) => {
+  expect(ifAlone(first, second)).toEqual([[], ['data-db-1: lost']]);
+});
+
+it('Changes that do not rely on each other go side by side', () => {
+  expect(ifAlone(keepsDisk, labels, keepsClaims)).toEqual([[], [], []]);
+});
