@@ -9,6 +9,8 @@ import type { Evidence } from '../../model/question.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
+import { startsHeld } from '../kube/held-elsewhere.ts';
+import { endsProtection, HELD_KINDS, heldBelow } from './sync-holds.ts';
 import { FROZEN } from './note.ts';
 import { OPERATOR } from './comparison.ts';
 import { ARGO_API, collisionsOf, REFRESH } from './survey.ts';
@@ -36,6 +38,8 @@ type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly application?: KubeObject;
+  /** What the sync would switch on. */
+  readonly held: readonly KubeObject[];
 }
 
 /**
@@ -50,23 +54,26 @@ export const argocdSync = defineAction<ReadWorld, Input, Seen>({
   summary: 'Let Argo CD apply an Application, or some of its resources, once',
   kind: 'converge',
   input,
-  touches: ({ argocdNamespace }) =>
-    onEitherCluster({
+  touches: ({ argocdNamespace }) => [
+    ...onEitherCluster({
       verbs: ['patch'],
       kinds: ['Application'],
       namespaces: [argocdNamespace],
       atMost: 1,
       worst: 'opaque',
     }),
-  observe: async ({ application, argocdNamespace }, world, { endpoint }) => {
+    ...onEitherCluster({ verbs: [], kinds: HELD_KINDS, atMost: 0, worst: 'safe' }),
+  ],
+  observe: async ({ application, argocdNamespace, resources }, world, situation) => {
     const name = { apiVersion: ARGO_API, kind: 'Application', namespace: argocdNamespace, name: application };
-    const found = await world.kube(endpoint).get(name);
-    return found ? { application: found } : {};
+    const found = await world.kube(situation.endpoint).get(name);
+    const isSynced = (entry: unknown): boolean => resources?.some((one) => isEntryOf(one, entry)) ?? true;
+    return found ? { application: found, held: await heldBelow(found, isSynced, world, situation) } : { held: [] };
   },
   plan,
 });
 
-function plan(given: Input, { application }: Seen, situation: Situation): Planned {
+function plan(given: Input, { application, held }: Seen, situation: Situation): Planned {
   if (!application)
     return {
       effect: 'blocked',
@@ -94,7 +101,10 @@ function plan(given: Input, { application }: Seen, situation: Situation): Planne
       next: ['mend that in its source: a new revision is tried again', showOf(application)],
       evidence,
     };
-  const refused = refusalOf(application);
+  const refused =
+    refusalOf(application) ??
+    startsHeld(application, 'sync', situation) ??
+    endsProtection(given.application, held, situation);
   if (refused) return { ...refused, evidence };
   const item = syncItem(given, application, situation);
   return { effect: 'changes', items: [item], because: item.because, evidence };
@@ -116,18 +126,23 @@ function offOf(given: Input, application: KubeObject, { impactAt }: Situation): 
     return sync === 'Synced' || (!given.prune && ignorable) ? [] : [sync];
   }
   const off: string[] = [];
-  for (const { group, kind, name, namespace } of given.resources) {
-    const found = statuses.find(
-      (one) =>
-        (textAt(one, 'group') ?? '') === group &&
-        textAt(one, 'kind') === kind &&
-        textAt(one, 'name') === name &&
-        (namespace === undefined || textAt(one, 'namespace') === namespace),
-    );
+  for (const wanted of given.resources) {
+    const { kind, name } = wanted;
+    const found = statuses.find((one) => isEntryOf(wanted, one));
     if (!found) return `${kind} ${name} is no resource of Application ${given.application}`;
     if (textAt(found, 'status') !== 'Synced') off.push(`${kind} ${name}`);
   }
   return off;
+}
+
+/** `entry` is one of `status.resources`. */
+function isEntryOf({ group, kind, name, namespace }: z.infer<typeof resource>, entry: unknown): boolean {
+  return (
+    (textAt(entry, 'group') ?? '') === group &&
+    textAt(entry, 'kind') === kind &&
+    textAt(entry, 'name') === name &&
+    (namespace === undefined || textAt(entry, 'namespace') === namespace)
+  );
 }
 
 /** drctl's last operation has applied that revision, with all that the step asks for. A sync by others may be from before the disaster. */

@@ -8,12 +8,25 @@ import type { KubeObject } from '../../ports/read-world.ts';
  * Blocked where a write would start an object that drctl has stopped for another cluster, as the ApplicationSet controller of a shared Argo CD.
  * `written` is the object after the write. A person may override that.
  */
-export function heldElsewhere(live: KubeObject, written: KubeObject, situation: Situation): Planned | undefined {
+export function heldElsewhere(
+  live: KubeObject,
+  written: KubeObject,
+  situation: Situation,
+): Extract<Planned, { effect: 'blocked' }> | undefined {
+  return isActing(written) ? startsHeld(live, 'start', situation) : undefined;
+}
+
+/** The same for a write that makes the object act once, such as a sync. `verb` says what the write does. */
+export function startsHeld(
+  live: KubeObject,
+  verb: 'start' | 'sync',
+  situation: Situation,
+): Extract<Planned, { effect: 'blocked' }> | undefined {
   const { cluster, target } = situation;
   const marks = Object.entries(holdMarksIn(live.metadata.annotations))
     .filter(([key, { by }]) => !(cluster && isHoldKeyOf(key, cluster.uid)) && !by.startsWith(`${target}/`))
     .map(([, mark]) => mark);
-  if (marks.length === 0 || isActing(live) || !isActing(written)) return undefined;
+  if (marks.length === 0 || isActing(live)) return undefined;
   const object = `${live.metadata.namespace ?? ''}/${live.metadata.name}`;
   const holders = marks.map(holderOf).toSorted();
   const guard: Guard = { name: 'held-elsewhere', object, evidence: digestOf(holders), overridable: true };
@@ -21,7 +34,7 @@ export function heldElsewhere(live: KubeObject, written: KubeObject, situation: 
   const targets = new Set(marks.map(({ by }) => by.split('/')[0] ?? ''));
   return {
     effect: 'blocked',
-    because: `this would start ${live.kind} ${object}, which is stopped for another target: ${holders.join(', ')}`,
+    because: `this would ${verb} ${live.kind} ${object}, which is stopped for another target: ${holders.join(', ')}`,
     next: [...targets].map((name) => `see whether that recovery is over: drctl status --target ${name}`),
     guards: [guard],
   };

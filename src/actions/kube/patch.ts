@@ -9,7 +9,7 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { partOf, sameForServer } from './compare.ts';
+import { merged, partOf, sameForServer } from './compare.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, objectShape, refOf } from './object-ref.ts';
 import { showKindOf } from '../next.ts';
@@ -85,7 +85,9 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
     };
   if (given.expect === undefined ? isSame || isApplied(live, given.patch) : isTrue(given.expect, live))
     return { effect: 'satisfied', because: `${label} is as it should be` };
-  const held = written && heldElsewhere(live, written, situation);
+  // there is no dry run with `expect`, and a webhook may answer none
+  const patched = written ?? (merged(live as unknown as Json, given.patch) as unknown as KubeObject);
+  const held = heldElsewhere(live, patched, situation);
   if (held) return held;
   const change = orRefusal(() =>
     patchObject({

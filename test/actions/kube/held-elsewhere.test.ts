@@ -29,4 +29,6 @@ it.each([
   const input = { apiVersion, kind, namespace: 'hub', name: 'it', patch: { spec } };
   const dryRun = () => Promise.resolve({ object: { ...live, spec } });
   expect(await planIn(kubePatch, input, { objects: [live], dryRun })).toMatchObject({ effect });
+  // no dry run tells what it comes to
+  expect(await planIn(kubePatch, { ...input, expect: 'false' }, { objects: [live] })).toMatchObject({ effect });
 });
