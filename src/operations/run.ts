@@ -6,7 +6,7 @@ import { afterEarlierRun } from './second-run.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { driveRequestOf, openSession, type Overrides, type SessionRequest } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
-import { warnOfSlowStart, withWayToProtect } from './way-to-protect.ts';
+import { warnOfSlowStart, withWayToKeep, withWayToProtect } from './way-to-protect.ts';
 
 export interface RunCommand extends SessionRequest {
   readonly text: string;
@@ -23,14 +23,13 @@ export interface RunCommand extends SessionRequest {
 /** Plans, asks, performs, checks. Resolves however the run ends; throws only when no run was opened. */
 export async function run(command: RunCommand, tools: Toolbox): Promise<RunResult> {
   const { namespace } = command.parameters;
-  const endWarning =
-    keepsVolumes(command, tools) && typeof namespace === 'string'
-      ? warnOfSlowStart(command.target, namespace, tools.host)
-      : () => undefined;
+  const kept = keepsVolumes(command, tools) && typeof namespace === 'string' ? namespace : undefined;
+  const endWarning = kept === undefined ? () => undefined : warnOfSlowStart(command.target, kept, tools.host);
   try {
     return await runInSession(command, tools, endWarning);
   } catch (error) {
-    throw withWayToProtect(error, command.target, namespace);
+    const told = kept === undefined ? error : withWayToKeep(error, command.target, kept);
+    throw withWayToProtect(told, command.target, namespace);
   } finally {
     endWarning();
   }

@@ -4,6 +4,7 @@ import type { RunResult } from '../engine/runs/outcome.ts';
 import { runUndo } from '../engine/runs/undo.ts';
 import { foldRun } from '../journal/fold.ts';
 import { standingAnswers, type Consent } from './consent.ts';
+import { laterRunOf } from './later-run.ts';
 import { parseText } from './load-runbook.ts';
 import { baseDirOf, openedOf, targetOfRun } from './resume.ts';
 import { findRun } from './runs.ts';
@@ -27,7 +28,8 @@ export interface UndoCommand {
 export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunResult> {
   const store = await tools.store();
   const run = await findRun(command.run, undefined, tools);
-  const opened = openedOf(run, foldRun((await store.read(run)).lines));
+  const state = foldRun((await store.read(run)).lines);
+  const opened = openedOf(run, state);
   const target = targetOfRun(opened, tools);
   const pinned = parseText(opened.runbook.file, await store.blobs.get(opened.runbook.blob), tools);
   const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
@@ -55,6 +57,7 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
       ...drive,
       run,
       step: command.step,
+      laterRun: await laterRunOf(state, store),
       takeOver: command.takeOver,
       ...(command.because !== undefined && { because: command.because }),
     });

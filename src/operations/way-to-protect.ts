@@ -36,6 +36,17 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
   return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
 }
 
+/** A deletion does not wait until another run has ended. So a run that was to keep volumes, and is turned away, gives the command for that. */
+export function withWayToKeep(error: unknown, target: Target, namespace: string): unknown {
+  if (!isDrctlError(error, 'ClusterBusy')) return error;
+  const keep = inPlace(retainAllLine(namespace), 'cluster', contextsOf(target));
+  const nextSteps = [
+    ...error.nextSteps,
+    `nothing was protected. If ${namespace} is being deleted, keep its volumes now: ${keep}`,
+  ];
+  return new DrctlError(error.code, error.blame, error.message, { exit: error.exit, nextSteps, cause: error });
+}
+
 /** In ms. */
 const SLOW_START = 20_000;
 

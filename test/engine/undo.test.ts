@@ -287,3 +287,16 @@ describe('an undo without the permission', () => {
     expect(bench.state().outcome).toBe('succeeded');
   });
 });
+
+it.each([
+  ['toy/keep', 'run-2', true],
+  ['toy/keep', undefined, false],
+  ['toy/bring', 'run-2', false],
+])('the undo of %s beside the later run %s is called not safe: %s', async (uses, laterRun, isWarned) => {
+  const bench = new Bench(runbookOf({ p: { a: { uses } } }));
+  await bench.run();
+  const asked: Question[] = [];
+  const script = (question: Question): string => (asked.push(question), 'no');
+  await runUndo({ ...bench.request({ script }), run: 'run-1', step: 'a', takeOver: false, laterRun });
+  expect(asked.map(({ text, unforeseen }) => text.startsWith('NOT SAFE') && unforeseen === true)).toEqual([isWarned]);
+});

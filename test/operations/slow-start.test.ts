@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { warnOfSlowStart } from '../../src/operations/way-to-protect.ts';
+import { DrctlError } from '../../src/model/errors.ts';
+import { warnOfSlowStart, withWayToKeep } from '../../src/operations/way-to-protect.ts';
 
 afterEach(() => vi.useRealTimers());
 
@@ -18,4 +19,13 @@ it.each([
   end();
   vi.runAllTimers();
   expect(JSON.stringify(tell.mock.calls).match(/kubectl --kubeconfig \/k --context eu/g) ?? []).toHaveLength(commands);
+});
+
+it('a run that another one turns away prints the command that keeps the volumes, and keeps its exit code', () => {
+  const busy = new DrctlError('ClusterBusy', 'user', 'run 1 is not finished', { exit: 'driven' });
+  const target = { name: 'prod', class: 'production', cluster: { kubeconfig: '/k', context: 'eu' } } as const;
+  expect(withWayToKeep(busy, target, 'shop')).toMatchObject({
+    exit: 'driven',
+    nextSteps: [expect.stringMatching(/--context eu get pv .*"shop".*Retain/)],
+  });
 });

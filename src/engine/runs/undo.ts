@@ -13,6 +13,8 @@ import { undoStep, type Undone } from '../steps/undo-step.ts';
 export interface UndoRequest extends RunRequest {
   /** Its id or its title. Without one the error lists what can be undone. */
   readonly step: string | undefined;
+  /** A run that was opened on the cluster after this one. */
+  readonly laterRun?: string | undefined;
   readonly takeOver: boolean;
   readonly because?: string;
 }
@@ -44,7 +46,7 @@ export async function runUndo(given: UndoRequest): Promise<RunResult> {
     try {
       await outwaitOldDriver(context, request.takeOver);
       await context.identity.verify();
-      const undone = await undoStep(request.step, context);
+      const undone = await undoStep(request.step, context, request.laterRun);
       return undone === 'stopped'
         ? asBefore(endingNow(context, false), before)
         : undoneEnding(undone, request.step, before);

@@ -1,6 +1,7 @@
 import type { Change } from '../../model/change.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
+import { shortRun } from '../../model/short-run.ts';
 import { baseOf, instancesOf } from '../planning/environment.ts';
 import { actionOf, isProtecting, type Look, lookAt } from '../planning/look.ts';
 import type { RunContext } from './run-context.ts';
@@ -28,6 +29,19 @@ export async function objectionsTo(
       return isProtecting(one, environment(), planning) ? differences(found, undo) : [];
     });
   return [...new Set((await Promise.all(texts)).flat())];
+}
+
+/** A later run finds a protection in place, or sets the same again. Nothing on the objects tells the two runs apart for sure. */
+export function reliedOn(
+  id: string,
+  laterRun: string | undefined,
+  { runbook, planning, environment }: Pick<RunContext, 'runbook' | 'planning' | 'environment'>,
+): string[] {
+  const step = runbook.phases.flatMap((phase) => phase.steps).find((one) => one.id === baseOf(id));
+  if (!step || laterRun === undefined) return [];
+  const instances = instancesOf(step, environment(), planning.expressions);
+  if ('waitsFor' in instances || !instances.some((one) => isProtecting(one, environment(), planning))) return [];
+  return [`run ${shortRun(laterRun)} began on this cluster later, and may rely on this protection`];
 }
 
 /** An undo brings a protection back by reversing writes. The action that protects may do more by now, or leave an object alone. */

@@ -27,7 +27,7 @@ import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
 import { writesAgain, writeSameField } from '../planning/same-field.ts';
 import { sureOfCluster } from './reestablish.ts';
-import { objectionsTo } from './objections.ts';
+import { objectionsTo, reliedOn } from './objections.ts';
 import { settleLost } from './settle-lost.ts';
 import { recover } from './trouble.ts';
 
@@ -109,8 +109,8 @@ async function wayBack(
 /** `stopped`: declined, or the run drains. */
 export type Undone = { readonly did: number; readonly left: UndoPlan['left'] } | 'stopped';
 
-/** Plans it, asks, performs it one after the other; ends as regressed what was done and is no more. */
-export async function undoStep(step: string, context: RunContext): Promise<Undone> {
+/** Plans it, asks, performs it one after the other; ends as regressed what was done and is no more. `laterRun` was opened on the cluster after this one. */
+export async function undoStep(step: string, context: RunContext, laterRun?: string): Promise<Undone> {
   const instance = undoInstance(step, context);
   const patience = new Patience(context.clock, context.asker);
   if ((await settleLost(instance, patience, context)) !== 'settled') return 'stopped';
@@ -130,7 +130,7 @@ export async function undoStep(step: string, context: RunContext): Promise<Undon
   const planned = plannedUndo(instance, plan);
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
-  const objections = await objectionsTo(step, plan.changes, context);
+  const objections = [...reliedOn(step, laterRun, context), ...(await objectionsTo(step, plan.changes, context))];
   if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
