@@ -1,6 +1,6 @@
 import { isDrctlError } from '../model/errors.ts';
 import type { Situation } from '../model/action.ts';
-import { isHeldBy } from '../model/owner-tags.ts';
+import { HELD_FOR_TAG, isHeldBy } from '../model/owner-tags.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { disksIn, isTaken, isThere, type Disk, type DiskScope } from './disks.ts';
@@ -37,7 +37,12 @@ export async function straysIn(
     target,
   }: Pick<Situation, 'endpoint' | 'cluster' | 'impactAt'> & { readonly target?: string },
 ): Promise<Stray[]> {
-  const disks = await taggedDisks(namespaces, pvs, world, { endpoint, cluster });
+  const [tagged, noted] = await Promise.all([
+    taggedDisks(namespaces, pvs, world, { endpoint, cluster }),
+    heldDisks(namespaces, pvs, world, { endpoint, cluster }),
+  ]);
+  const known = new Set(tagged.map(({ volume }) => volume.id));
+  const disks = [...tagged, ...noted.filter(({ volume }) => !known.has(volume.id))];
   const standing = Map.groupBy(pvs, ({ handle }) => ec2VolumeIdOf(handle));
   const when = impactAt === undefined ? {} : { impactAt };
   const busy = await usedByOthers(disks, world, endpoint);
@@ -90,6 +95,28 @@ export async function taggedDisks(
     throw error;
   });
   return disks.flat();
+}
+
+/** Disks on which `ebs/mark` has noted a claim of these namespaces. They come back as if they had been made for it. */
+async function heldDisks(
+  namespaces: readonly string[],
+  pvs: readonly PvFacts[],
+  { cloud }: Pick<ReadWorld, 'cloud'>,
+  where: Pick<DiskScope, 'endpoint' | 'cluster'>,
+): Promise<Disk[]> {
+  const held = await cloud.volumes({ tagged: HELD_FOR_TAG }).catch((error: unknown) => {
+    if (isDrctlError(error, 'NotConfigured')) return [];
+    throw error;
+  });
+  const claims = new Map(
+    held.flatMap(({ id, tags }) => {
+      // anybody may write a tag, and this one comes to screens
+      const [, namespace = '', name = ''] = /^([a-z\d-]+)\/([a-z\d.-]+)$/.exec(tags[HELD_FOR_TAG] ?? '') ?? [];
+      return namespaces.includes(namespace) ? [[id, { namespace, name }] as const] : [];
+    }),
+  );
+  const disks = claims.size === 0 ? [] : await disksIn(cloud, pvs, { ...where, ids: [...claims.keys()], asked: [] });
+  return disks.map((disk) => ({ ...disk, volume: { ...disk.volume, madeFor: { ...claims.get(disk.volume.id) } } }));
 }
 
 /** Old disks that a claim of another name has got since the disaster: somebody wants to look at what is on them. `now` is in milliseconds. */

@@ -23,6 +23,9 @@ export const SOURCE_CLUSTER_TAG = 'drctl/source-cluster';
 /** drctl's own, for people and for cleaners of unused volumes: this one is being recovered. Its value is `target/step`. */
 export const HOLD_TAG = 'drctl/do-not-delete';
 
+/** Beside the do-not-delete tag, on a disk whose other tags do not name its claim. Its value is `namespace/claim`. It stops a run, and never decides which disk a claim gets. */
+export const HELD_FOR_TAG = 'drctl/held-for';
+
 /** drctl's own, on the snapshots and disks that it makes: `target/step`. Set in the creating call, so that none exists without it. */
 export const STEP_TAG = 'drctl/step';
 

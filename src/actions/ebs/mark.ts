@@ -7,12 +7,13 @@ import { disksOfNamespace, snapshotsOfNamespace, type Disk, type NamespaceDisks 
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { currentTag } from '../../model/old-names.ts';
-import { HOLD_TAG } from '../../model/owner-tags.ts';
+import { HELD_FOR_TAG, HOLD_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
 import { diskReads, doubtsEvidence, doubtsOf, hasNoVolume, onlySnapshots, withoutDisks } from './disks.ts';
+import { goneText, unreservedTexts } from './loose-disks.ts';
 
 const input = z.strictObject({
   namespace: z
@@ -109,7 +110,9 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   const kept = waiting === 1 ? '1 volume keeps' : `${waiting} volumes keep`;
   const mind = mindOf(
     waiting === 0 ? undefined : `${kept} the do-not-delete tag: no claim is back on that data`,
-    isHold ? untaggedText(disks) : undefined,
+    ...(isHold
+      ? [goneText(gone, given.namespace), ...unreservedTexts(near, given.namespace), untaggedText(disks)]
+      : []),
   );
   if (off.length === 0)
     return {
@@ -119,7 +122,7 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
     };
   const items = off.map((disk) => ({
     key: disk.volume.id,
-    changes: [changeOf(disk.volume, markOf(situation))],
+    changes: [changeOf(disk, given.namespace, markOf(situation))],
     ready: 1,
     because: `${disk.volume.id} of claim ${claimOf(disk)}: ${isHold ? 'nobody shall delete it' : 'its recovery is over'}`,
   }));
@@ -146,7 +149,7 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
 }
 
 /** Where no volume is bound to its claim, this one may be what it waits for. */
-function claimOf({ pv, volume }: Disk): string {
+function claimOf({ pv, volume }: Pick<Disk, 'pv' | 'volume'>): string {
   const claim = pv?.claim ?? claimIn(volume);
   return claim ? `${claim.namespace}/${claim.name}` : volume.id;
 }
@@ -183,10 +186,21 @@ function mayLetGo({ volume }: Disk, { run, beside }: Situation): boolean {
   return beside === undefined ? of === undefined || of !== run : of === beside;
 }
 
-function changeOf(volume: Disk['volume'], mark: string) {
-  const resource = { kind: 'Volume' as const, id: volume.id };
-  const found = tagOf(volume);
-  if (!found) return tagResource({ resource, set: { [HOLD_TAG]: mark }, before: { [HOLD_TAG]: null } });
-  const [key, value] = found;
-  return tagResource({ resource, remove: { [key]: value }, before: { [key]: value } });
+function changeOf(disk: Disk, namespace: string, mark: string) {
+  const { id, tags } = disk.volume;
+  const resource = { kind: 'Volume' as const, id };
+  const found = tagOf(disk.volume);
+  if (found) {
+    const noted = tags[HELD_FOR_TAG];
+    const remove = { [found[0]]: found[1], ...(noted !== undefined && { [HELD_FOR_TAG]: noted }) };
+    return tagResource({ resource, remove, before: remove });
+  }
+  // once somebody deletes its PersistentVolume, nothing else says whose data this is
+  const isUnsaid = disk.pv?.claim?.namespace === namespace && claimOf(disk) !== claimOf({ volume: disk.volume });
+  const set = { [HOLD_TAG]: mark, ...(isUnsaid && { [HELD_FOR_TAG]: claimOf(disk) }) };
+  return tagResource({
+    resource,
+    set,
+    before: Object.fromEntries(Object.keys(set).map((key) => [key, tags[key] ?? null])),
+  });
 }

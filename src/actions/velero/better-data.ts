@@ -4,12 +4,14 @@ import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
-import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import { snapshotsLine } from '../next.ts';
 import type { Chosen } from './choose-backup.ts';
-import { takenBy } from './copied-disks.ts';
+import { type BackupSnapshots, takenBy } from './copied-disks.ts';
 import { foreignAmong, type ForeignBackups, foreignDoubts } from './other-clusters.ts';
 import type { BackupFacts } from './survey.ts';
+import { type Untagged, untaggedSources } from './untagged-sources.ts';
 
 /** What may have newer data of a namespace than any backup, beside the volumes that still name its claims. */
 export interface Better {
@@ -19,9 +21,11 @@ export interface Better {
   readonly snapshots: readonly CloudSnapshot[];
   /** Backups that have the data of another cluster. */
   readonly foreign: ForeignBackups;
+  /** By the name of a backup. */
+  readonly untagged: ReadonlyMap<string, Untagged>;
 }
 
-export const NOTHING_BETTER: Better = { disks: [], snapshots: [], foreign: new Map() };
+export const NOTHING_BETTER: Better = { disks: [], snapshots: [], foreign: new Map(), untagged: new Map() };
 
 interface Around {
   /** All of the cluster. */
@@ -29,22 +33,25 @@ interface Around {
   /** Those of the namespace. */
   readonly strays: readonly Stray[];
   readonly backups: readonly BackupFacts[];
+  readonly taken: BackupSnapshots;
 }
 
 export async function betterData(
   namespace: string,
-  { pvs, strays, backups }: Around,
+  { pvs, strays, backups, taken }: Around,
   world: ReadWorld,
   situation: Situation,
 ): Promise<Better> {
   const { impactAt } = situation;
-  const [tagged, owned] = await Promise.all([
+  const [tagged, owned, untagged] = await Promise.all([
     taggedDisks([namespace], pvs, world, situation),
     snapshotsOfAnyCluster(namespace, pvs, world, situation),
+    untaggedSources({ namespace, pvs, backups, taken }, world.cloud),
   ]);
   const all = owned.flatMap(({ snapshot, owner }) => (owner.is === 'other' ? [] : snapshot));
   const ofBackups = new Set(takenBy(backups, all));
   return {
+    untagged,
     foreign: foreignAmong(backups, owned),
     disks: [...strays.filter(({ pv }) => !pv), ...lentAmong(tagged, { impactAt, now: targetTime(world) })],
     snapshots: all.filter(
@@ -56,16 +63,19 @@ export async function betterData(
 /** `isRestored` tells by its name whether a claim is to come out of the backup. */
 export function doubtsBeside(
   backup: BackupFacts | undefined,
-  { disks, snapshots, foreign }: Better,
+  { disks, snapshots, foreign, untagged }: Better,
   isRestored: (claim: string) => boolean,
 ): Chosen['guards'] {
   const ended = Date.parse(backup?.endedAt ?? backup?.startedAt ?? '');
-  const later = snapshots
-    .filter((one) => isRestored(claimIn(one)?.name ?? '') && Date.parse(one.startTime) > ended)
+  const more = untagged.get(backup?.name ?? '') ?? { disks: [], snapshots: [] };
+  const named = new Set(disks.map(({ disk }) => disk.id));
+  const later = [...snapshots.filter((one) => isRestored(claimIn(one)?.name ?? '')), ...more.snapshots]
+    .filter((one) => Date.parse(one.startTime) > ended)
     .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
   return [
     ...foreignDoubts(backup, foreign),
     ...disks.filter(({ claim }) => isRestored(claim.name)).map(diskDoubt),
+    ...more.disks.filter(({ id }) => !named.has(id)).map(sourceDoubt),
     ...later.slice(0, 1).map(snapshotDoubt),
   ];
 }
@@ -84,10 +94,22 @@ function diskDoubt({ name, claim, disk, pv }: Stray): Chosen['guards'][number] {
   };
 }
 
-function snapshotDoubt({ id, startTime, madeFor }: CloudSnapshot): Chosen['guards'][number] {
+/** In a backup of several namespaces it may be the disk of another one. */
+function sourceDoubt({ id }: CloudVolume): Chosen['guards'][number] {
+  return {
+    guard: { name: 'survivor', object: id, evidence: digestOf({ disk: id }), overridable: true },
+    because: `the backup has a snapshot of disk ${id}. That disk is still there, without a claim: it may have newer data than any backup`,
+    next: [
+      `its snapshots name its PersistentVolume, in the tag velero.io/pv. To see that, ${snapshotsLine([id])}`,
+      `if it is of this namespace, abort this run, and start namespace-deleted with --choose NAMESPACE/CLAIM=${id}`,
+    ],
+  };
+}
+
+function snapshotDoubt({ id, startTime, madeFor, volumeId }: CloudSnapshot): Chosen['guards'][number] {
   return {
     guard: { name: 'newer-snapshot', object: id, evidence: digestOf({ snapshot: id }), overridable: true },
-    because: `snapshot ${id} of claim ${madeFor.name ?? ''} was taken at ${startTime}, after the backup: it has newer data`,
+    because: `snapshot ${id} of ${madeFor.name === undefined ? `disk ${volumeId}` : `claim ${madeFor.name}`} was taken at ${startTime}, after the backup: it has newer data`,
     next: ['to use the snapshots, take ebs/restore in the place of this step, as the runbook namespace-deleted does'],
   };
 }

@@ -64,15 +64,23 @@ export async function copiedDisks(
 /** By backup: how many of its snapshots the cloud still has, of whatever namespace. */
 export type SnapshotsLeft = ReadonlyMap<string, number>;
 
+/** By backup: those snapshots themselves. */
+export type BackupSnapshots = ReadonlyMap<string, readonly CloudSnapshot[]>;
+
+/** Several snapshots of one disk count once. */
+export function snapshotsLeft(taken: BackupSnapshots): SnapshotsLeft {
+  return new Map([...taken].map(([name, all]) => [name, new Set(all.map(({ volumeId }) => volumeId)).size]));
+}
+
 /**
  * Asked for the newest backups before `impactAt`, and for the one that is `named`: a backup of a whole cluster has many snapshots. Empty where the
  * target names no AWS endpoint.
  */
-export async function snapshotsLeft(
+export async function backupSnapshots(
   backups: readonly BackupFacts[],
   { impactAt, named }: { readonly impactAt: string | undefined; readonly named: string | undefined },
   { cloud }: Pick<ReadWorld, 'cloud'>,
-): Promise<SnapshotsLeft> {
+): Promise<BackupSnapshots> {
   const names = backups
     .filter(({ snapshots = 0, startedAt = '' }) => snapshots > 0 && Date.parse(startedAt) < Date.parse(impactAt ?? ''))
     .toSorted((a, b) => (b.startedAt ?? '').localeCompare(a.startedAt ?? ''))
@@ -81,7 +89,7 @@ export async function snapshotsLeft(
   try {
     const found = await cloud.snapshots({ tags: { [BACKUP_TAG]: names } });
     const byBackup = Map.groupBy(found, ({ tags }) => tags[BACKUP_TAG]);
-    return new Map(names.map((name) => [name, new Set(byBackup.get(name)?.map(({ volumeId }) => volumeId)).size]));
+    return new Map(names.map((name) => [name, byBackup.get(name) ?? []]));
   } catch (error) {
     if (isDrctlError(error, 'NotConfigured')) return new Map();
     throw error;

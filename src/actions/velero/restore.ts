@@ -12,7 +12,7 @@ import { namespaceStateOf } from '../kube/apply-observe.ts';
 import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-data.ts';
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
-import { copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
+import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
 import { emptyFilesDoubts } from './empty-files.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
@@ -147,16 +147,18 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const restore = restores.find(({ metadata }) => metadata.name === restoreNameOf(given, situation));
   const brings = given.volumes === 'restore-data';
   const own = backups.filter((one) => concerns(one, given.namespace));
+  const wanted = { impactAt: situation.impactAt, named: situation.backup ?? given.backup };
+  const taken = await backupSnapshots(brings ? own : [], wanted, world);
   const copied = brings && {
     disks: await copiedDisks(given.namespace, backups, world),
     files: await copiedFiles(given.namespace, kube),
-    left: await snapshotsLeft(own, { impactAt: situation.impactAt, named: situation.backup ?? given.backup }, world),
+    left: snapshotsLeft(taken),
   };
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
   const ofNamespace = withOwners(volumes, strays).filter(({ claim }) => claim?.namespace === given.namespace);
   const survivors = brings ? await survivorsOf(ofNamespace, world, situation) : [];
   const better = brings
-    ? await betterData(given.namespace, { pvs: volumes, strays, backups }, world, situation)
+    ? await betterData(given.namespace, { pvs: volumes, strays, backups, taken }, world, situation)
     : NOTHING_BETTER;
   const named = [situation.backup ?? given.backup, textAt(restore, 'spec', 'backupName')];
   return {
