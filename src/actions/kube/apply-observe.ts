@@ -15,6 +15,7 @@ import { unreadyDatabases, type Unready } from './databases.ts';
 import { type EmptyClaim, emptyClaims } from './empty-claims.ts';
 import { wouldSwitchOn } from './held-objects.ts';
 import { withClaimsKept } from './kept-claims.ts';
+import { fillsNewVolume, runsLater } from './hooks.ts';
 import { strippedOf } from './strip.ts';
 import { unmetNeeds } from './unmet-needs.ts';
 import { type Freed, freedVolumes } from './freed-volumes.ts';
@@ -51,6 +52,8 @@ export interface NamespaceState {
 export interface ApplySeen {
   /** Objects that are for another moment: the end of the application, for example. They are left out. */
   readonly hooks: readonly string[];
+  /** Hooks for a first install that mount a claim. They are left out, and a person must know it. */
+  readonly installers: readonly string[];
   /** Orders that were carried out before they were exported. They are left out too, and a person must know it. */
   readonly finished: readonly string[];
   /** Restores of Velero that were never carried out. They are left out, unless `only` names them. */
@@ -83,7 +86,7 @@ export async function observeApply(
   const kube = world.kube(situation.endpoint);
   const read = await readManifests(world, given.path, situation.baseDir);
   const own = read.filter(({ object }) => !isMadeByOwner(object));
-  const due = own.filter(({ object }) => !runsLater(object) && !isFinished(object));
+  const due = own.filter(({ object }) => !runsLater(object) && !fillsNewVolume(object) && !isFinished(object));
   // a word for many kinds, such as CustomResource, does not ask for one
   const asked = (given.only ?? []).filter((one) => /^Restore\b/.test(one));
   const restores = due.filter(({ object }) => isVeleroRestore(object) && !isNamed(object, asked));
@@ -119,6 +122,7 @@ export async function observeApply(
     ...(homeless !== undefined && { homeless }),
     ...(unmet !== undefined && { unmet }),
     hooks: namesOf(own.filter(({ object }) => runsLater(object))),
+    installers: namesOf(own.filter(({ object }) => fillsNewVolume(object))),
     finished: namesOf(own.filter(({ object }) => !runsLater(object) && isFinished(object))),
     restores: namesOf(restores),
     wanted,
@@ -151,20 +155,6 @@ async function homelessIn(
   const places = placesOf(objects);
   if (isMade || isNamed(home, exclude) || (places.length > 0 && !places.includes(about))) return undefined;
   return (await kube.get({ apiVersion: 'v1', kind: 'Namespace', name: about })) ? undefined : about;
-}
-
-/** A rendered chart also holds what runs when it is uninstalled or rolled back, and its tests (helm.sh/docs/topics/charts_hooks). */
-const LATER: Readonly<Record<string, RegExp>> = {
-  'helm.sh/hook': /^(?:pre-delete|post-delete|pre-rollback|post-rollback|test|test-success|test-failure)$/,
-  'argocd.argoproj.io/hook': /^(?:PreDelete|PostDelete|SyncFail|Skip)$/,
-};
-
-/** Started as plain manifests, such a Job may delete what was just brought back. */
-function runsLater({ metadata: { annotations = {} } }: KubeObject): boolean {
-  return Object.entries(LATER).some(([key, later]) => {
-    const moments = annotations[key]?.split(',').map((one) => one.trim()) ?? [];
-    return moments.length > 0 && moments.every((one) => later.test(one));
-  });
 }
 
 /** Teams keep one in Git to fill a new cluster. It would write an old backup over the data, without the checks of `velero/restore`. */

@@ -95,7 +95,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
 
 /** What was left out of the manifests, and which operator nobody has tried. */
 function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
-  const { finished, restores, wanted, unmet } = seen;
+  const { finished, installers, restores, wanted, unmet } = seen;
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
     ...(open.length > 0 ? terminatingTexts(seen) : []),
@@ -108,6 +108,9 @@ function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: str
     untriedText(open.map(({ object }) => object)),
     open.length === 0 && finished.length > 0
       ? `drctl did not make these again, because they were carried out before: ${finished.join(', ')}`
+      : undefined,
+    installers.length > 0
+      ? `drctl does not start ${installers.join(', ')}: a hook for the first install may write over the claim that it mounts. If you need it, apply it yourself`
       : undefined,
     restores.length > 0
       ? `drctl does not make ${restores.join(', ')} of the manifests: Velero could write an old backup over the data. To restore from a backup, use a step with velero/restore`

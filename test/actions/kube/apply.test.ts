@@ -144,6 +144,17 @@ describe('kube/apply leaves out what is for another moment', () => {
     expect(itemsOf(planned).some((one) => one.key.includes('Job'))).toBe(made);
     expect(planned.because?.includes('Job/clean')).toBe(!made);
   });
+
+  it.each([
+    ['pre-install', false],
+    ['post-install,pre-delete', false],
+    ['pre-install,pre-upgrade', true],
+  ])('a Job with %s that mounts a claim: made %s', async (hook, made) => {
+    const spec = 'spec: {template: {spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}}';
+    const planned = await plan([CONFIG, job(hook).replace(/}$/, `, ${spec}}`)]);
+    expect(itemsOf(planned).some((one) => one.key.includes('Job'))).toBe(made);
+    expect(planned.mind?.includes('does not start Job/clean') ?? false).toBe(!made);
+  });
 });
 
 describe('kube/apply: the former life is taken off', () => {
