@@ -93,6 +93,8 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
           : `no PersistentVolume names claim ${name}. No cloud was asked: if its disks are in EC2, give the target a region`,
       },
     ];
+  if (claim.chosen === undefined && candidates.every((one) => isOthersCopy(one, claim)))
+    return [onlyCopy(first, claim)];
   const named = candidates.find((one) => isNamed(one, claim.chosen, impactAt));
   if (claim.chosen !== undefined && !named) return [notFree(claim.chosen, claim, survey)];
   const over = candidates.flatMap((one) => (isNamed(one, claim.chosen, impactAt) ? (one.pv?.name ?? []) : []));
@@ -116,6 +118,23 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       text: `EC2 volume ${(named ?? first).cloud?.id ?? '?'} has the tags of claim ${name}, but ${whyNot(named ?? first, survey)}`,
     },
   ];
+}
+
+/** A restore into another namespace, as for a test, gives the new disk the tags of the original. */
+function isOthersCopy({ cloud, under }: Candidate, { namespace }: ExpectedClaim): boolean {
+  return cloud?.snapshotId !== undefined && under?.phase === 'Bound' && under.claim?.namespace !== namespace;
+}
+
+function onlyCopy({ cloud, under }: Candidate, { namespace, name }: ExpectedClaim): Problem {
+  const id = cloud?.id ?? '';
+  return {
+    code: 'no-volume',
+    text: `only a copy of the disk of ${namespace}/${name} is left: ${id}, made at ${cloud?.createTime ?? ''}. Claim ${under?.claim?.namespace ?? ''}/${under?.claim?.name ?? ''} uses it, and may have changed its data`,
+    next: [
+      `to use that data, take a snapshot: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', id])}`,
+      `once that is completed, name it: --choose ${namespace}/${name}=SNAPSHOT`,
+    ],
+  };
 }
 
 function notFree(

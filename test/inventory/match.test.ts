@@ -9,6 +9,17 @@ const surveyOf = (still: Still, claims?: string[]) =>
   survey(stillWorld(still), { endpoint: 'cluster', namespace: 'shop', ...(claims && { claims }) });
 const claim = { namespace: 'shop', name: 'data-kafka-0' };
 
+it.each([
+  ['shop-test/data-kafka-0', 'snap-1', 'no-volume'],
+  ['shop-test/data-kafka-0', undefined, 'no-pv'],
+  ['shop/data-kafka-1', 'snap-1', 'no-pv'],
+])('claim %s is on the only disk with the tags of a claim, made from %s: %s', async (user, snapshotId, code) => {
+  const objects = [pvObject({ claim: user, phase: 'Bound' })];
+  const volumes = [ec2Volume('vol-0', snapshotId === undefined ? {} : { snapshotId })];
+  const [match] = matchVolumes(await surveyOf({ objects, volumes }), [claim]);
+  expect(match?.problems.map((one) => one.code)).toEqual([code]);
+});
+
 describe('a survey', () => {
   it('holds the volumes of the namespace, and every other object over one of them', async () => {
     const objects = [
