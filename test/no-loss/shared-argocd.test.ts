@@ -59,7 +59,7 @@ class Story {
       overrides.push(...asked.map(({ name, object, evidence }) => ({ guard: `${name}:${object}`, evidence })));
     } while (overrides.length < 9);
     const names = [...this.applications].flatMap(([name, one]) => (one.place.cluster === place.cluster ? name : []));
-    if (names.length > 0) expect(planned).toMatchObject({ effect: 'satisfied' });
+    if (names.length > 0 && planned.effect !== 'satisfied') throw new Error(`no freeze: ${planned.because ?? ''}`);
     this.protections.set(`${place.cluster}/${place.namespace}`, { place, names });
   }
 
