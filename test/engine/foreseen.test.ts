@@ -128,7 +128,7 @@ it.each(['velero.io/v1 Schedule velero/nightly', 'v1 Secret shop/keys', 'v1 Name
     const doubt = { ...claim('unknown'), through: 'why', may: true } as const;
     const consequences = [{ ...doubt, object: change.object }, doubt];
     expect(consequenceLines([{ ...change, consequences }])).toEqual([
-      `may also lose data by the change of ${what.replace(/^\S+ /, '')}: why`,
+      `changes ${what.replace(/^\S+ /, '')}, and nobody can tell what becomes of the data: why`,
       'may also delete PersistentVolumeClaim shop/data-0, and nobody can tell what becomes of the data: why',
     ]);
   },

@@ -195,7 +195,7 @@ export function unknownText(changes: readonly Change[]): string {
   });
   const [first, ...more] = consequenceLines(unknown);
   if (first === undefined) return '';
-  return `${first.replace(/^(?=(?:may )?also )/, 'this ')}${more.length > 0 ? ` (and ${counted(more.length, 'more thing')})` : ''}. `;
+  return `${first.replace(/^(?=(?:may also|also|changes) )/, 'this ')}${more.length > 0 ? ` (and ${counted(more.length, 'more thing')})` : ''}. `;
 }
 
 /** Whether everything that would follow now was shown with what was approved. */
@@ -243,7 +243,7 @@ function lineOf(first: Consequence, more: readonly Consequence[], isWritten: boo
   const what = kinds.flatMap(([one, ...others]) =>
     one ? `${labelOf(one.object)}${others.length === 0 ? '' : ` and ${others.length} more`}` : [],
   );
-  if (isWritten) return `may also lose data by the change of ${what.join(', ')}: ${through}`;
+  if (isWritten) return `changes ${what.join(', ')}${DATA_WORDS[data]}: ${through}`;
   return `${may === true ? 'may also delete' : 'also deletes'} ${what.join(', ')}${DATA_WORDS[data]}: ${through}`;
 }
 
