@@ -17,13 +17,18 @@ const finding =
     Promise.resolve(onlyData ? found : []);
 
 describe('a gate with checkData', () => {
-  it.each([[[]], [[{ ...EMPTY, mayCome: true } as const]]])(
-    'asks as any other where nothing is in doubt: %j',
-    async (found) => {
-      const result = await new Bench(runbook).run({ prover: finding(...found), standing, script: () => 'nobody' });
-      expect(result).toMatchObject({ exit: 'done' });
-    },
-  );
+  it('asks as any other where nothing is in doubt', async () => {
+    const result = await new Bench(runbook).run({ prover: finding(), standing, script: () => 'nobody' });
+    expect(result).toMatchObject({ exit: 'done' });
+  });
+
+  it.each([
+    ['a claim may still come by itself', { ...EMPTY, mayCome: true } as const, {}],
+    ['the step that recovers was skipped', EMPTY, { a: 'it is blocked' }],
+  ])('waits for a person also where %s', async (_, found, skip) => {
+    const result = await new Bench(runbook).run({ prover: finding(found), standing, skip, script: () => 'nobody' });
+    expect(result).toMatchObject({ exit: 'paused', waitingFor: ['open'] });
+  });
 
   it('names the worst doubt first, and no flag answers it', async () => {
     const bench = new Bench(runbook);

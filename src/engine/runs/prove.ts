@@ -48,23 +48,24 @@ export async function prove(context: Parts, prover: Prover, blobs: Blobs): Promi
 
 /**
  * What the last look would doubt about the data that the run has brought back so far, the worst first. Once users write to a wrong disk, each way back
- * loses data. What may still come by itself is left to the last look.
+ * loses data. A step that a person has skipped counts too: its claims are the most likely to be wrong.
  */
 export async function doubtsAboutData(context: Parts, prover: Prover, blobs: Blobs): Promise<Finding[]> {
-  const recovered = await recoveredIn(context.recorder.state, context, blobs);
+  const recovered = await recoveredIn(context.recorder.state, context, blobs, { withSkipped: true });
   const findings = recovered ? await prover({ ...recovered, onlyData: true }, context.planning.world) : [];
-  return worstFirst(findings).filter(({ state, mayCome }) => state !== 'ok' && !mayCome);
+  return worstFirst(findings).filter(({ state }) => state !== 'ok');
 }
 
-/** By the steps that have ended, but for those that were left out. */
+/** By the steps that have ended, but for those that were left out, unless `withSkipped`. */
 export async function recoveredIn(
   state: RunState,
   { runbook, planning, environment }: Pick<RunContext, 'environment' | 'planning' | 'runbook'>,
   blobs: Blobs,
+  { withSkipped = false } = {},
 ): Promise<Recovered | undefined> {
   const ran = endedInstances({ recorder: { state }, runbook, planning, environment }).filter(({ id }) => {
     const step = state.steps[id];
-    return step?.when === true && step.end !== 'skipped';
+    return step?.end === 'skipped' ? withSkipped : step?.when === true;
   });
   const recovered = recoveredBy(ran, environment(), planning);
   // an earlier name is no choice of a volume: nobody has looked at what else may have the data
