@@ -106,6 +106,17 @@ describe('a new role, and a binding that was there before', () => {
     expect(after([old], role(what))).toEqual([`${what}: exposes`]);
     expect(after([old], role(what, []))).toEqual([]);
   });
+  test('a ClusterRole is open where it aggregates others, or is aggregated into one that everybody has', () => {
+    const aggregationRule = { clusterRoleSelectors: [{ matchLabels: { part: 'reader' } }] };
+    const reader = { ...make('rbac.authorization.k8s.io/v1 ClusterRole reader'), aggregationRule };
+    const all = binding('ClusterRoleBinding all', 'ClusterRole');
+    expect(after([all], applying(reader, true))).toEqual(['ClusterRole reader: exposes']);
+    const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['delete'] }];
+    const part = (labels = {}) =>
+      applying({ ...make('rbac.authorization.k8s.io/v1 ClusterRole part', { labels }), rules }, true);
+    expect(after([all, reader], part({ part: 'reader' }))).toEqual(['ClusterRole part: exposes']);
+    expect(after([all, reader], part())).toEqual([]);
+  });
   test.each([
     ['is for a team', binding('RoleBinding shop/team', 'Role', 'shop-team')],
     ['is in another namespace', binding('RoleBinding wiki/all', 'Role')],

@@ -1,5 +1,6 @@
 import { kubeWriteOf } from '../../changes/index.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { selects } from '../../inventory/label-selector.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -50,10 +51,20 @@ function moreRights(was: Thing, is: Thing): string[] {
 
 /** A binding may name a role that is not there. It gives its rights as soon as somebody makes that role. */
 function boundBefore({ endpoint, object: role }: Thing, view: ClusterView): string[] {
-  if (!ROLE.test(role.kind) || rightsOf(role).length === 0) return [];
+  if (!ROLE.test(role.kind) || (rightsOf(role).length === 0 && role['aggregationRule'] === undefined)) return [];
+  const roles = [
+    role,
+    ...view.ofKind(RBAC, 'ClusterRole').flatMap(({ object }) => (aggregates(object, role) ? object : [])),
+  ];
   return BINDINGS.flatMap((kind) => view.ofKind(RBAC, kind))
-    .filter((one) => one.endpoint === endpoint && binds(one.object, role))
-    .flatMap((one) => bindingOpenings(one.object).map((text) => `${nameOf(one)} names it already, so ${text}`));
+    .filter((one) => one.endpoint === endpoint && roles.some((each) => binds(one.object, each)))
+    .flatMap((one) => bindingOpenings(one.object).map((text) => `by ${nameOf(one)}, which is there already, ${text}`));
+}
+
+/** Kubernetes adds the rules of a ClusterRole to each one that selects its labels. */
+function aggregates(into: KubeObject, { kind, metadata }: KubeObject): boolean {
+  const selectors = listAt(into, 'aggregationRule', 'clusterRoleSelectors');
+  return kind === 'ClusterRole' && selectors.some((one) => selects(one, metadata.labels ?? {}));
 }
 
 function binds(binding: KubeObject, { kind, metadata }: KubeObject): boolean {
