@@ -196,7 +196,7 @@ function whyNotSwapped(live: ClaimFacts, question: Question): string {
   const made = `${on.cloud.id} was made at ${on.cloud.createTime}`;
   return isNewer(on, question)
     ? `${made}, but its PersistentVolume is bound to another claim than this one`
-    : `${made}, before the incident start at ${impactAt}: it may hold the old data. If the incident began earlier, run again with that --incident-start`;
+    : `${made}, before the incident start at ${impactAt}: it may hold the old data. If the incident began earlier, abort this run, and run again with that --incident-start`;
 }
 
 /** Only a CSI driver reads the `dataSource` of a claim. Any other provisioner makes an empty volume (kubernetes#96225). */

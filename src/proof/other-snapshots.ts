@@ -67,7 +67,9 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
     );
   // people give the time at which they noticed, or that of a second deletion
   const then =
-    at.since === undefined ? 'say when it began with --incident-start' : 'it began earlier than --incident-start says';
+    at.since === undefined
+      ? 'say when it began with --incident-start'
+      : 'it began earlier than --incident-start says. Then abort this run, and run again with an earlier time';
   return doubt(
     `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, ${then}`,
   );

@@ -48,6 +48,13 @@ describe('a claim got an empty disk of EC2 five hours before the incident start'
     expect(await doubts(trace, { 'shop/data-db-0': 'pvc-new' })).toEqual([]);
   });
 
+  it('a claim that was put on an older disk at that time is doubted beside a dump', async () => {
+    const taken = pvObject({ name: 'static', claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
+    const claim = claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'static', createdAt: made });
+    const before = claimObject({ name: 'data-db-0', volumeName: 'pvc-old', createdAt: BEFORE });
+    expect(await doubts({ objects: [taken, claim], volumes: [disk('vol-0')], ...dump(before) })).toHaveLength(1);
+  });
+
   it('that disk is not doubted where nothing tells of another volume, or the dump has this one', async () => {
     expect(await doubts({})).toEqual([]);
     expect(await doubts(dump(empty))).toEqual([]);
