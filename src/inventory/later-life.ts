@@ -1,7 +1,8 @@
-import type { CloudSnapshot } from '../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { Candidate, ExpectedClaim } from './candidate.ts';
 import { isOfOldVolume } from './copies.ts';
-import { isMadeAfter, RECENT, SECOND } from './lately.ts';
+import { isMadeAfter, LATELY, RECENT, SECOND } from './lately.ts';
+import { ownerOf } from './match.ts';
 import { isNewer, isRestored } from './new-volumes.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
@@ -80,4 +81,32 @@ export function laterThanDisks(
     return newest ? [[disk.id, newest] as const] : [];
   });
   return new Map(found);
+}
+
+/**
+ * By the id of a disk that began empty in the week before the incident start: the newest snapshot of another disk that its claim had before. If that
+ * time is too late, the data is in the snapshot. The last look doubts the same.
+ */
+export function earlierThanDisks(
+  disks: readonly CloudVolume[],
+  snapshots: readonly CloudSnapshot[],
+  impactAt = '',
+): ReadonlyMap<string, CloudSnapshot> {
+  const usable = snapshots
+    .filter(({ state, isCopied }) => state === 'completed' && !isCopied)
+    .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
+  const byClaim = Map.groupBy(usable, ownerOf);
+  return new Map(
+    disks.flatMap((disk) => {
+      const { id, createTime, snapshotId, clonedFrom, clusters } = disk;
+      const claim = ownerOf(disk);
+      const isRecent = Date.parse(impactAt) - Date.parse(createTime) < LATELY;
+      if (claim === undefined || !isRecent || (snapshotId ?? clonedFrom) !== undefined) return [];
+      const earlier = byClaim
+        .get(claim)
+        ?.filter((one) => one.clusters.length === 0 || one.clusters.some((name) => clusters.includes(name)))
+        .find(({ volumeId, startTime }) => volumeId !== id && Date.parse(startTime) <= Date.parse(createTime));
+      return earlier ? [[id, earlier] as const] : [];
+    }),
+  );
 }

@@ -1,4 +1,5 @@
 import { MOVED_TAGS, OWNER_TAGS } from '../model/owner-tags.ts';
+import type { CloudVolume } from '../ports/disks.ts';
 import { commandLine } from '../model/quote.ts';
 import { saveLine } from '../model/retain-line.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type Problem,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
+import { protectorNote } from './held-disks.ts';
 import { isClone, newClaimProblems, isNewer } from './new-volumes.ts';
 import { laterUseProblems, otherDiskProblems, otherFormatProblems } from './other-disk.ts';
 import { folderDoubt } from './node-folders.ts';
@@ -75,6 +77,11 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       ? ''
       : `; ${since} made after the incident start: "newClaims: replace" in the step sets those aside`;
   };
+  const held =
+    survey.cloud?.held?.filter(
+      (disk) => disk.madeFor.namespace === claim.namespace && disk.madeFor.name === claim.name,
+    ) ?? [];
+  if (!first && held.length > 0 && claim.chosen === undefined) return [onlyHeld(held, name)];
   if (!first && setAside.length > 0)
     return [
       {
@@ -93,7 +100,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
           : `no PersistentVolume names claim ${name}. No cloud was asked: if its disks are in EC2, give the target a region`,
       },
     ];
-  if (claim.chosen === undefined && candidates.every((one) => isOthersCopy(one, claim)))
+  if (claim.chosen === undefined && candidates.every((one) => isOthersCopy(one, claim, impactAt)))
     return [onlyCopy(first, claim)];
   const named = candidates.find((one) => isNamed(one, claim.chosen, impactAt));
   if (claim.chosen !== undefined && !named) return [notFree(claim.chosen, claim, survey)];
@@ -120,16 +127,30 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   ];
 }
 
-/** A restore into another namespace, as for a test, gives the new disk the tags of the original. */
-function isOthersCopy({ cloud, under }: Candidate, { namespace }: ExpectedClaim): boolean {
-  return cloud?.snapshotId !== undefined && under?.phase === 'Bound' && under.claim?.namespace !== namespace;
+function onlyHeld(disks: readonly CloudVolume[], claim: string): Problem {
+  return {
+    code: 'no-volume',
+    text: `no PersistentVolume is left of claim ${claim}. drctl has seen it on ${disks.map((disk) => `${disk.id}${protectorNote(disk)}`).join(' and ')}`,
+    next: disks.map(({ id }) => `if ${id} is of this cluster and has the data: --choose ${claim}=${id}`),
+  };
+}
+
+/** A restore into another namespace, as for a test, gives the new disk the tags of the original. One that got there since the incident start may be the original. */
+function isOthersCopy(
+  { cloud, under }: Candidate,
+  { namespace }: ExpectedClaim,
+  impactAt: string | undefined,
+): boolean {
+  const isElsewhere = under?.phase === 'Bound' && under.claim?.namespace !== namespace;
+  const wasThere = Date.parse(under?.phaseSince ?? '') <= Date.parse(impactAt ?? '');
+  return cloud?.snapshotId !== undefined && isElsewhere && wasThere;
 }
 
 function onlyCopy({ cloud, under }: Candidate, { namespace, name }: ExpectedClaim): Problem {
   const id = cloud?.id ?? '';
   return {
     code: 'no-volume',
-    text: `only a copy of the disk of ${namespace}/${name} is left: ${id}, made at ${cloud?.createTime ?? ''}. Claim ${under?.claim?.namespace ?? ''}/${under?.claim?.name ?? ''} uses it, and may have changed its data`,
+    text: `only a copy of the disk of ${namespace}/${name} is left: ${id}, made at ${cloud?.createTime ?? ''}. Claim ${under?.claim?.namespace ?? ''}/${under?.claim?.name ?? ''} uses it. It may have changed the data, and it lacks what ${name} wrote after the copy was made`,
     next: [
       `to use that data, take a snapshot: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', id])}`,
       `once that is completed, name it: --choose ${namespace}/${name}=SNAPSHOT`,

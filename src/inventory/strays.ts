@@ -1,9 +1,10 @@
 import { isDrctlError } from '../model/errors.ts';
 import type { Situation } from '../model/action.ts';
-import { HELD_FOR_TAG, isHeldBy } from '../model/owner-tags.ts';
+import { isHeldBy } from '../model/owner-tags.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { disksIn, isTaken, isThere, type Disk, type DiskScope } from './disks.ts';
+import { heldDisksIn } from './held-disks.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isRestored } from './new-volumes.ts';
 import type { ClaimRefFacts, PvFacts } from './persistent-volume.ts';
@@ -41,8 +42,8 @@ export async function straysIn(
     taggedDisks(namespaces, pvs, world, { endpoint, cluster }),
     heldDisks(namespaces, pvs, world, { endpoint, cluster }),
   ]);
-  const known = new Set(tagged.map(({ volume }) => volume.id));
-  const disks = [...tagged, ...noted.filter(({ volume }) => !known.has(volume.id))];
+  // a disk whose tags and note name two claims counts for both
+  const disks = [...tagged, ...noted];
   const standing = Map.groupBy(pvs, ({ handle }) => ec2VolumeIdOf(handle));
   const when = impactAt === undefined ? {} : { impactAt };
   const busy = await usedByOthers(disks, world, endpoint);
@@ -104,17 +105,8 @@ async function heldDisks(
   { cloud }: Pick<ReadWorld, 'cloud'>,
   where: Pick<DiskScope, 'endpoint' | 'cluster'>,
 ): Promise<Disk[]> {
-  const held = await cloud.volumes({ tagged: HELD_FOR_TAG }).catch((error: unknown) => {
-    if (isDrctlError(error, 'NotConfigured')) return [];
-    throw error;
-  });
-  const claims = new Map(
-    held.flatMap(({ id, tags }) => {
-      // anybody may write a tag, and this one comes to screens
-      const [, namespace = '', name = ''] = /^([a-z\d-]+)\/([a-z\d.-]+)$/.exec(tags[HELD_FOR_TAG] ?? '') ?? [];
-      return namespaces.includes(namespace) ? [[id, { namespace, name }] as const] : [];
-    }),
-  );
+  const held = (await heldDisksIn(cloud)).filter(({ madeFor }) => namespaces.includes(madeFor.namespace ?? ''));
+  const claims = new Map(held.map(({ id, madeFor }) => [id, madeFor]));
   const disks = claims.size === 0 ? [] : await disksIn(cloud, pvs, { ...where, ids: [...claims.keys()], asked: [] });
   return disks.map((disk) => ({ ...disk, volume: { ...disk.volume, madeFor: { ...claims.get(disk.volume.id) } } }));
 }

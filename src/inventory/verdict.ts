@@ -22,6 +22,8 @@ interface When {
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk: a snapshot of another disk of its claim, which may have better data. */
   readonly later: ReadonlyMap<string, { readonly id: string }>;
+  /** By the id of a disk that began empty shortly before the incident start: a snapshot of the disk that its claim had before. */
+  readonly earlier?: ReadonlyMap<string, { readonly id: string }>;
 }
 
 /** Of each volume that was seen, in the order of `rows`. Nobody looks into a disk: what EC2 tells of it decides. */
@@ -34,6 +36,7 @@ export function verdictsOf(
     volumes.flatMap((pv) => (isIdleSince(pv, when) ? [[pv.name, pv.phaseSince ?? ''] as const] : [])),
   );
   const disks = new Map([...(cloud?.volumes ?? []), ...(cloud?.elsewhere ?? [])].map((one) => [one.id, one]));
+  const held = new Set(cloud?.held?.map(({ id }) => id));
   const theirs = new Set(cloud?.elsewhere?.map(({ id }) => id));
   const untimed = when.impactAt === undefined ? '; --incident-start tells which is new' : '';
   const unless = cloud?.isNameless ? '. That may be this cluster: drctl does not know its name' : '';
@@ -50,6 +53,7 @@ export function verdictsOf(
     if (certainty === 'gone') return { state: 'missing', because: 'EC2 has no such volume' };
     if (disk && theirs.has(volume))
       return { state: "another cluster's", because: `made for cluster ${disk.clusters.join(' and ')}${unless}` };
+    if (!disk && held.has(volume)) return { state: 'in doubt', because: 'only a note of drctl names this claim' };
     if (!disk) return { state: 'in doubt', because: 'no cloud was asked about it' };
     if (isUnfinished(disk)) return { state: 'in doubt', because: `its state in EC2 is ${disk.state}` };
     const taken = strayed.find(({ name }) => name === row.pv)?.claim;
@@ -68,6 +72,8 @@ export function verdictsOf(
     if (unclear.has(volume) && disk.clusters.length > 0)
       return { state: 'in doubt', because: `made for cluster ${disk.clusters.join(' and ')}` };
     if (later) return { state: 'in doubt', because: `${later.id} is of a later one` };
+    const earlier = when.earlier?.get(volume);
+    if (earlier) return { state: 'in doubt', because: `began empty; ${earlier.id} is of the disk before it` };
     const since = idle.get(row.pv);
     if (since !== undefined) return { state: 'in doubt', because: `without a claim since ${since.slice(0, 10)}` };
     if (disk.snapshotId !== undefined) return { state: 'has the data', because: `restored from ${disk.snapshotId}` };

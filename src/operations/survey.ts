@@ -1,7 +1,7 @@
 import { emptyCopies } from '../inventory/copies.ts';
 import { snapshotsByCsi } from '../inventory/disks.ts';
 import { inventoryOf, type InventoryRow } from '../inventory/inventory.ts';
-import { laterThanDisks } from '../inventory/later-life.ts';
+import { earlierThanDisks, laterThanDisks } from '../inventory/later-life.ts';
 import { survey as surveyWorld } from '../inventory/survey.ts';
 import { verdictsOf, type DiskVerdict } from '../inventory/verdict.ts';
 import { ownClusterOf, type Target } from '../model/target.ts';
@@ -45,7 +45,8 @@ export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openW
         ])
       : [];
     const later = laterThanDisks(found, snapshots.flat(), { impactAt, copies });
-    const when = { copies, later, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
+    const earlier = earlierThanDisks(found.cloud?.volumes ?? [], snapshots.flat(), impactAt);
+    const when = { copies, later, earlier, now: targetTime(world), ...(impactAt !== undefined && { impactAt }) };
     const verdicts = verdictsOf(rows, found, when);
     const strayed = new Set(found.strayed?.map(({ name }) => name));
     const leaving = new Set(found.claims.flatMap(({ terminating, volumeName }) => (terminating ? [volumeName] : [])));

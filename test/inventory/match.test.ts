@@ -10,14 +10,26 @@ const surveyOf = (still: Still, claims?: string[]) =>
 const claim = { namespace: 'shop', name: 'data-kafka-0' };
 
 it.each([
-  ['shop-test/data-kafka-0', 'snap-1', 'no-volume'],
-  ['shop-test/data-kafka-0', undefined, 'no-pv'],
-  ['shop/data-kafka-1', 'snap-1', 'no-pv'],
-])('claim %s is on the only disk with the tags of a claim, made from %s: %s', async (user, snapshotId, code) => {
-  const objects = [pvObject({ claim: user, phase: 'Bound' })];
-  const volumes = [ec2Volume('vol-0', snapshotId === undefined ? {} : { snapshotId })];
-  const [match] = matchVolumes(await surveyOf({ objects, volumes }), [claim]);
-  expect(match?.problems.map((one) => one.code)).toEqual([code]);
+  ['shop-test/data-kafka-0', 'snap-1', '19', 'no-volume'],
+  ['shop-test/data-kafka-0', 'snap-1', '21', 'no-pv'],
+  ['shop-test/data-kafka-0', undefined, '19', 'no-pv'],
+  ['shop/data-kafka-1', 'snap-1', '19', 'no-pv'],
+])(
+  'claim %s is on the only disk with the tags of a claim, made from %s, since day %s: %s',
+  async (user, snapshotId, day, code) => {
+    const objects = [pvObject({ claim: user, phase: 'Bound', phaseSince: `2026-11-${day}T09:00:00Z` })];
+    const volumes = [ec2Volume('vol-0', snapshotId === undefined ? {} : { snapshotId })];
+    const [match] = matchVolumes(await surveyOf({ objects, volumes }), [claim], { impactAt: '2026-11-20T10:00:00Z' });
+    expect(match?.problems.map((one) => one.code)).toEqual([code]);
+  },
+);
+
+it('offers a disk on which drctl has noted the claim, with the target of that run, and does not take it', async () => {
+  const tags = { 'drctl/do-not-delete': 'staging/hold', 'drctl/held-for': 'shop/data-kafka-0' };
+  const [match] = matchVolumes(await surveyOf({ volumes: [ec2Volume('vol-7', { tags })] }), [claim]);
+  expect(match?.own).toBeUndefined();
+  expect(match?.problems[0]?.text).toContain('vol-7 (protected by a run on target staging)');
+  expect(match?.problems[0]?.next?.join()).toContain('--choose shop/data-kafka-0=vol-7');
 });
 
 describe('a survey', () => {
@@ -69,7 +81,7 @@ describe('a survey', () => {
     );
     const world = stillWorld({ objects, volumes: volumesOf });
     const volumes: typeof world.cloud.volumes = (filter) => {
-      asked.push(filter.ids?.length ?? 0);
+      if (filter.tagged === undefined) asked.push(filter.ids?.length ?? 0);
       return world.cloud.volumes(filter);
     };
     const counting = { ...world, cloud: { ...world.cloud, volumes } };

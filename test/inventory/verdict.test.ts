@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { inventoryOf } from '../../src/inventory/inventory.ts';
-import { laterThanDisks } from '../../src/inventory/later-life.ts';
+import { earlierThanDisks, laterThanDisks } from '../../src/inventory/later-life.ts';
 import { survey } from '../../src/inventory/survey.ts';
 import { verdictsOf } from '../../src/inventory/verdict.ts';
-import { ec2Volume, pvObject, type PvOptions } from './objects.ts';
+import { ec2Snapshot, ec2Volume, pvObject, type PvOptions } from './objects.ts';
 import { stillWorld, type Still } from './still-world.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
@@ -51,5 +51,29 @@ it('names the snapshot of an earlier disk beside a new one, and still warns of n
   const later = laterThanDisks(found, snapshots, when);
   expect(verdictsOf(inventoryOf(found), found, { ...when, now, later })).toEqual([
     { state: 'new', because: 'made after the incident start; it may hold newer data. snap-old is of an earlier disk' },
+  ]);
+});
+
+it.each([
+  ['2026-11-20T05:00:00Z', 'vol-gone', 'in doubt'],
+  ['2026-11-01T05:00:00Z', 'vol-gone', 'has the data'],
+  ['2026-11-20T05:00:00Z', 'vol-0', 'has the data'],
+])('a disk that began empty at %s, beside an older snapshot of %s: %s', async (createTime, source, state) => {
+  const world = stillWorld({ objects: [pvObject({ phase: 'Bound' })], volumes: [ec2Volume('vol-0', { createTime })] });
+  const found = await survey(world, { endpoint: 'cluster' });
+  const snapshots = [ec2Snapshot('snap-1', source, { startTime: '2026-10-30T00:00:00Z', tags: ec2Volume().tags })];
+  const all = await stillWorld({ snapshots }).cloud.snapshots({ madeFor: 'any' });
+  const earlier = earlierThanDisks(found.cloud?.volumes ?? [], all, impactAt);
+  const when = { impactAt, now, copies: new Set<string>(), later: new Map(), earlier };
+  expect(verdictsOf(inventoryOf(found), found, when)).toMatchObject([{ state }]);
+});
+
+it('lists a disk of which only a note of drctl names the claim', async () => {
+  const volumes = [ec2Volume('vol-7', { tags: { 'drctl/held-for': 'shop/uploads' } })];
+  const found = await survey(stillWorld({ volumes }), { endpoint: 'cluster', namespace: 'shop' });
+  const rows = inventoryOf(found);
+  expect(rows).toMatchObject([{ claim: 'shop/uploads', volume: 'vol-7' }]);
+  expect(verdictsOf(rows, found, { now: 0, copies: new Set(), later: new Map() })).toMatchObject([
+    { state: 'in doubt' },
   ]);
 });

@@ -35,6 +35,9 @@ interface Seen extends NamespaceDisks {
   readonly snapshots: number;
 }
 
+/** On one disk, without those of AWS itself (EC2 user guide, "Tag restrictions"). */
+const MOST_TAGS = 50;
+
 const BESIDE = ' beside ';
 
 /** The tag as it is on the volume, also under the name that earlier versions gave it. */
@@ -197,7 +200,8 @@ function changeOf(disk: Disk, namespace: string, mark: string) {
   }
   // once somebody deletes its PersistentVolume, nothing else says whose data this is
   const isUnsaid = disk.pv?.claim?.namespace === namespace && claimOf(disk) !== claimOf({ volume: disk.volume });
-  const set = { [HOLD_TAG]: mark, ...(isUnsaid && { [HELD_FOR_TAG]: claimOf(disk) }) };
+  const hasRoom = Object.keys(tags).filter((key) => !key.startsWith('aws:')).length + 2 <= MOST_TAGS;
+  const set = { [HOLD_TAG]: mark, ...(isUnsaid && hasRoom && { [HELD_FOR_TAG]: claimOf(disk) }) };
   return tagResource({
     resource,
     set,

@@ -10,6 +10,7 @@ import {
   type NamespaceDisks,
 } from '../../inventory/disks.ts';
 import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
+import { heldDisksIn } from '../../inventory/held-disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -104,7 +105,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   return { ...found, snapshots, left, now: targetTime(world) };
 }
 
-/** Ids of disks that may have no tags: a person has chosen them for a claim, or a PersistentVolume or a snapshot in the manifests names them. */
+/** Ids of disks that may have no tags: a person has chosen them for a claim, `ebs/mark` has noted one on them, or a PersistentVolume or a snapshot in the manifests names them. */
 async function namedDisks({ namespace, manifests }: Input, world: ReadWorld, situation: Situation): Promise<string[]> {
   if (namespace === undefined) return [];
   const objects = await dumpedObjects(manifests, world, situation);
@@ -112,7 +113,12 @@ async function namedDisks({ namespace, manifests }: Input, world: ReadWorld, sit
     ...dumpedVolumesOf(namespace, objects, situation, { unpaired: true }),
     ...snapshotSourcesIn(objects, namespace).filter((one) => one.namespace === namespace),
   ];
-  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];
+  const held = (await heldDisksIn(world.cloud)).filter(({ madeFor }) => madeFor.namespace === namespace);
+  const named = [
+    ...Object.values(choicesIn(namespace, situation.choices)),
+    ...dumped.map(({ handle }) => handle),
+    ...held.map(({ id }) => id),
+  ];
   return [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))];
 }
 

@@ -1,5 +1,6 @@
 import { isOfOldVolume } from '../../inventory/copies.ts';
 import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
+import { protectorNote } from '../../inventory/held-disks.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
@@ -85,7 +86,7 @@ function diskDoubt({ name, claim, disk, pv }: Stray): Chosen['guards'][number] {
   const holder = pv?.claim && `${pv.claim.namespace}/${pv.claim.name}`;
   return {
     guard: { name: 'survivor', object: name, evidence: digestOf({ disk: disk.id }), overridable: true },
-    because: `disk ${name} of claim ${claim.name} is there, made at ${disk.createTime}: it may have newer data than any backup`,
+    because: `disk ${name} of claim ${claim.name} is there${protectorNote(disk)}, made at ${disk.createTime}: it may have newer data than any backup`,
     next: [
       holder === undefined
         ? 'make a PersistentVolume over it, then pv/rebind: docs/namespace-deleted.md, "Only the disks are left"'

@@ -4,7 +4,7 @@ import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type BackupSnapshots, takenBy } from './copied-disks.ts';
-import type { BackupFacts } from './survey.ts';
+import { type BackupFacts, concerns } from './survey.ts';
 
 /** What is left of disks that a backup has copied, and that neither tags nor a PersistentVolume tie to the namespace. */
 export interface Untagged {
@@ -30,11 +30,10 @@ export async function untaggedSources(
   cloud: CloudReader,
 ): Promise<ReadonlyMap<string, Untagged>> {
   const standing = new Set(pvs.flatMap(({ claim, handle }) => (claim ? (ec2VolumeIdOf(handle) ?? []) : [])));
-  const sourcesOf = ({ name, namespaces }: BackupFacts): Set<string> => {
-    const isOnlyOurs = namespaces.length === 1 && namespaces[0] === namespace;
-    const untied = (taken.get(name) ?? []).filter((one) => {
+  const sourcesOf = (backup: BackupFacts): Set<string> => {
+    const untied = (taken.get(backup.name) ?? []).filter((one) => {
       const of = claimIn(one)?.namespace;
-      return !standing.has(one.volumeId) && (of === undefined || (of !== namespace && isOnlyOurs));
+      return !standing.has(one.volumeId) && (of === undefined || (of !== namespace && !concerns(backup, of)));
     });
     return new Set(untied.map(({ volumeId }) => volumeId));
   };

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ebsMark } from '../../../src/actions/ebs/mark.ts';
+import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { unfinishedIn } from '../../../src/actions/unfinished.ts';
-import { ec2Volume, pvObject } from '../../inventory/objects.ts';
+import { ec2Volume, ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
 import { type Still, stillWorld } from '../../inventory/still-world.ts';
 import { changesIn, planIn } from '../planning.ts';
 
@@ -15,6 +16,23 @@ describe('a disk whose tags do not name its claim', () => {
     expect(changesIn(tagged)[0]?.after).toEqual({ tags: HELD });
     const released = await mark({ objects, volumes: [ec2Volume('vol-0', { tags: HELD })] }, 'released');
     expect(changesIn(released)[0]?.after).toEqual({ tags: { 'drctl/do-not-delete': null, 'drctl/held-for': null } });
+  });
+
+  it('gets only the do-not-delete tag where EC2 has no room for both', async () => {
+    const tags = Object.fromEntries(Array.from({ length: 49 }, (_, at) => [`tag-${at}`, '']));
+    const tagged = await mark({ objects: [pvObject()], volumes: [ec2Volume('vol-0', { tags })] });
+    expect(changesIn(tagged)[0]?.after).toEqual({ tags: { 'drctl/do-not-delete': 'prod-eu/step' } });
+  });
+
+  it('counts for the noted claim also where its tags name another one of the namespace', async () => {
+    const world = stillWorld({ volumes: [ec2VolumeFor('vol-0', 'cache', {}, HELD)] });
+    const { shop } = await unfinishedIn(world, ['shop'], { target: 'prod-eu' });
+    expect(shop).toContain('claim shop/data-kafka-0 is not recovered yet');
+  });
+
+  it('gets a snapshot once its PersistentVolume is gone', async () => {
+    const planned = await planIn(ebsSnapshot, { namespace: 'shop' }, { volumes: [ec2Volume('vol-0', { tags: HELD })] });
+    expect(changesIn(planned)).toMatchObject([{ kind: 'ec2/create-snapshot' }]);
   });
 
   it('a disk with the tags of its claim gets no such note', async () => {

@@ -41,6 +41,7 @@ it.each<[string, string[], Record<string, string>, Still, string[]]>([
   ['has no tags, and is still there', ['shop'], {}, left(), ['survivor:vol-0']],
   ['has no tags, in a backup of all namespaces', [], {}, left(), ['survivor:vol-0']],
   ['has the tags of an earlier namespace', ['shop'], OF_BLOG, left(OF_BLOG), ['survivor:vol-0']],
+  ['has the tags of a namespace that the backup lacks', ['shop', 'wiki'], OF_BLOG, left(OF_BLOG), ['survivor:vol-0']],
   ['is gone, and has a later snapshot', ['shop'], {}, takenAt('2026-11-20T09:00:00Z'), ['newer-snapshot:snap-1']],
   ['is gone, and has an earlier snapshot', ['shop'], {}, takenAt('2026-11-19T09:00:00Z'), []],
   ['is of another namespace of the backup', ['shop', 'blog'], OF_BLOG, left(OF_BLOG), []],
