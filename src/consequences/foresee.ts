@@ -32,7 +32,7 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
   };
 }
 
-/** Each Change also gets the dangers from which only the Changes before it keep it. */
+/** A Change may be harmless only because an earlier one has landed. It then also gets the dangers that it would have alone, marked `ifAlone`. */
 export function consequencesAtOnce(
   view: ClusterView,
   changes: readonly Change[],

@@ -148,6 +148,12 @@ describe('a Change that is harmless only after another one of its batch', () => 
     expect([...failing.world.boxes.keys()]).toEqual([]);
   });
 
+  it('does not count as written while it waits, however many wait in a row', async () => {
+    const boxes = Object.fromEntries('a b c d e f'.split(' ').map((name) => [name, 'on']));
+    const many = new Bench(runbookOf({ p: { all: { with: { boxes } } } }));
+    expect(await many.run({ foresight, script: answers({ trouble: 'pause' }) })).toMatchObject({ exit: 'done' });
+  });
+
   it('is sent once that one has landed', async () => {
     const working = bench();
     expect(await working.run({ foresight })).toMatchObject({ exit: 'done' });

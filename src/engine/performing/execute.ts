@@ -41,7 +41,7 @@ export interface Executor {
 
 /** What one round of performing came to. */
 export interface Performed {
-  readonly done: number;
+  readonly done: readonly Change[];
   /** Not performed because the object has changed meanwhile (guard, conflict, failed test): plan again. */
   readonly moved: readonly string[];
   /** The first trouble that stopped a chain; the engine's policy decides. */
@@ -56,10 +56,10 @@ const AT_ONCE = 96;
 /** Performs the ready prefix of each item: Changes of one item in order, items side by side. */
 export async function performItems(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
   const held = await heldBackIn(items, ex).catch(unlessBlind);
-  if (held instanceof Error) return { done: 0, moved: [], trouble: held, unknown: [] };
+  if (held instanceof Error) return { done: [], moved: [], trouble: held, unknown: [] };
   const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);
-  const sum: Sum = { done: 0, moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, ...held };
+  const sum: Sum = { done: [], moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, ...held };
   const chains = items.filter((item) => item.ready > 0).map((item) => limit(() => performChain(step, item, ex, sum)));
   const settled = await Promise.allSettled(chains);
   const failed = settled.find((one) => one.status === 'rejected');
@@ -79,7 +79,7 @@ function unlessBlind(error: unknown): Error {
 }
 
 interface Sum extends HeldBack {
-  done: number;
+  readonly done: Change[];
   readonly moved: string[];
   /** These only waited too long behind the others. So the others tell the cause, and come first. */
   readonly late: string[];
@@ -105,7 +105,7 @@ async function performChain(step: string, item: Item, ex: Executor, sum: Sum): P
       sum.stopped = true;
       throw error;
     });
-    if (outcome.is === 'done') sum.done += 1;
+    if (outcome.is === 'done') sum.done.push(change);
     else {
       if (outcome.is === 'moved' || outcome.is === 'late') sum[outcome.is].push(outcome.because);
       if (outcome.is === 'trouble') {

@@ -232,28 +232,29 @@ async function perform(
   const tasks = items.filter((item) => item.changes.slice(0, item.ready).some(isTask));
   if (tasks.length > 0) return (await performTasks(instance, tasks, planned, context)) ? 'again' : 'stopped';
   if (!(await sureOfCluster(instance, loop.performing, context))) return 'stopped';
-  const repeated = await isRepeated(items, loop);
+  const changedBack = await changedBackText(items, loop);
   const executor = { ...context.executor, draining: restingOf(instance, context) };
   const result = await performItems(instance.id, items, executor);
   loop.lookSoon();
-  if (result.done > 0 && repeated === undefined) {
+  const repeated = loop.wrote(result.done.filter(({ onlyAsks }) => !onlyAsks)) ? undefined : changedBack;
+  if (result.done.length > 0 && repeated === undefined) {
     loop.conflictsOver();
     loop.waitAnew();
   }
   if (result.trouble) return (await recover(instance, result.trouble, loop.performing, context)) ? 'again' : 'stopped';
   loop.performing.restore();
   if (result.moved.length > 0) return retryAfterConflict(result.moved, planned, loop);
-  return repeated === undefined || result.done === 0 ? 'again' : retryAfterConflict([repeated], planned, loop);
+  return repeated === undefined || result.done.length === 0 ? 'again' : retryAfterConflict([repeated], planned, loop);
 }
 
 /**
  * What this step has written before, and is now to write in the very same way: somebody changes it back, or the API server does
- * not keep it. Undefined where anything is new.
+ * not keep it. It is read before the write, since only then the object names the other writer.
  */
-async function isRepeated(items: readonly Item[], loop: StepLoop): Promise<string | undefined> {
-  const ready = items.flatMap(({ changes, ready }) => changes.slice(0, ready)).filter(({ onlyAsks }) => !onlyAsks);
-  const [first] = ready;
-  if (!loop.hasWritten(ready) || !first) return undefined;
+async function changedBackText(items: readonly Item[], loop: StepLoop): Promise<string | undefined> {
+  const ready = items.flatMap(({ changes, ready }) => changes.slice(0, ready));
+  const first = ready.find((one) => loop.hasWritten(one));
+  if (!first) return undefined;
   const who = await otherWriterOf(first.object, loop.context.planning.world);
   const why = who === undefined ? 'somebody changes it back, or the API does not keep it' : `changed back by ${who}`;
   return `${labelOf(first.object)} was written, and reads as before: ${why}`;

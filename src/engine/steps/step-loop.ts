@@ -138,12 +138,16 @@ export class StepLoop {
     this.#conflicts = 0;
   }
 
-  /** Whether this step has written all of these before, in the very same way. Remembers them. */
-  hasWritten(changes: readonly Change[]): boolean {
-    const digests = changes.map(changeDigestOf);
-    const all = digests.every((digest) => this.#written.has(digest));
-    for (const digest of digests) this.#written.add(digest);
-    return all;
+  /** Whether this step has written it before, in the very same way. */
+  hasWritten(change: Change): boolean {
+    return this.#written.size > 0 && this.#written.has(changeDigestOf(change));
+  }
+
+  /** Remembers these as written. Returns whether one of them is new. */
+  wrote(changes: readonly Change[]): boolean {
+    const before = this.#written.size;
+    for (const change of changes) this.#written.add(changeDigestOf(change));
+    return this.#written.size > before;
   }
 }
 

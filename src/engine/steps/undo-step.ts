@@ -135,15 +135,15 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
   const result = await performItems(instance.id, planned.items, context.executor);
-  const because = `${result.done} of ${plan.changes.length} undone`;
-  const complete = result.done === plan.changes.length;
+  const because = `${result.done.length} of ${plan.changes.length} undone`;
+  const complete = result.done.length === plan.changes.length;
   await context.recorder.record(
     { type: 'step.ended', step: instance.id, end: complete ? 'done' : 'unverified', because },
-    ...(result.done > 0 && context.recorder.state.steps[step]?.end !== undefined
+    ...(result.done.length > 0 && context.recorder.state.steps[step]?.end !== undefined
       ? [{ type: 'step.regressed', step, because: UNDONE } as const]
       : []),
   );
-  if (complete) return { did: result.done, left: plan.left };
+  if (complete) return { did: result.done.length, left: plan.left };
   if (result.trouble && !(await recover(instance, result.trouble, patience, context))) return 'stopped';
   const why = result.moved[0] ?? 'the outcome of one is not known';
   context.drain.start({ is: 'paused', because: `undo of ${step}: ${because}; ${why}` }, step);
