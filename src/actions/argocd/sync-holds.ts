@@ -18,20 +18,19 @@ export const HELD_KINDS = [
 ];
 
 /**
- * Objects that a sync would set back to what Git says, and that drctl has switched off. `isSynced` tells whether the step asks for an entry of the
- * Application's status. Objects that the caller may not read are missing.
+ * Objects that a sync would set back to what Git says, and that drctl has switched off. `isRequested` tells whether the step asks for an entry of the
+ * Application's status. Objects that the caller may not read are missing. One that is Synced counts too: a sync also writes the fields of
+ * `ignoreDifferences` (argo-cd docs: sync-options).
  */
-export async function heldBelow(
+export async function stoppedBelow(
   application: KubeObject,
-  isSynced: (entry: unknown) => boolean,
+  isRequested: (entry: unknown) => boolean,
   world: ReadWorld,
   { endpoint }: Situation,
 ): Promise<KubeObject[]> {
   const kube = world.kube(deploysElsewhere(application) ? 'cluster' : endpoint);
   const reads = listAt(application, 'status', 'resources')
-    .filter(
-      (one) => HELD_KINDS.includes(textAt(one, 'kind') ?? '') && textAt(one, 'status') !== 'Synced' && isSynced(one),
-    )
+    .filter((one) => HELD_KINDS.includes(textAt(one, 'kind') ?? '') && isRequested(one))
     .map(async (one) => {
       const [group, version = 'v1', kind = '', name = '', namespace = ''] = ['group', 'version', 'kind', 'name', 'namespace'].map((field) => textAt(one, field)); // prettier-ignore
       const apiVersion = group ? `${group}/${version}` : version;
@@ -46,7 +45,7 @@ function isSwitchedOff({ metadata: { annotations = {} } }: KubeObject): boolean 
 }
 
 /** Only the step that ends a protection looks at what follows from that. A person may override it. */
-export function endsProtection(
+export function refusalIfStopped(
   application: string,
   held: readonly KubeObject[],
   situation: Situation,
@@ -59,7 +58,7 @@ export function endsProtection(
   );
   return {
     effect: 'blocked',
-    because: `the sync of ${application} would start ${labels.join(', ')}, which drctl has stopped${holders.size === 0 ? '' : `: ${[...holders].join(', ')}`}`,
+    because: `the sync of ${application} may start ${labels.join(', ')}, which drctl has stopped${holders.size === 0 ? '' : `: ${[...holders].join(', ')}`}`,
     next: [
       'to sync only its other objects, name them in "resources" of the step',
       'to end that protection first, see its command: drctl status',

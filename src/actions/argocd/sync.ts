@@ -9,8 +9,8 @@ import type { Evidence } from '../../model/question.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { startsHeld } from '../kube/held-elsewhere.ts';
-import { endsProtection, HELD_KINDS, heldBelow } from './sync-holds.ts';
+import { refusalIfHeldElsewhere } from '../kube/held-elsewhere.ts';
+import { HELD_KINDS, refusalIfStopped, stoppedBelow } from './sync-holds.ts';
 import { FROZEN } from './note.ts';
 import { OPERATOR } from './comparison.ts';
 import { ARGO_API, collisionsOf, REFRESH } from './survey.ts';
@@ -67,8 +67,10 @@ export const argocdSync = defineAction<ReadWorld, Input, Seen>({
   observe: async ({ application, argocdNamespace, resources }, world, situation) => {
     const name = { apiVersion: ARGO_API, kind: 'Application', namespace: argocdNamespace, name: application };
     const found = await world.kube(situation.endpoint).get(name);
-    const isSynced = (entry: unknown): boolean => resources?.some((one) => isEntryOf(one, entry)) ?? true;
-    return found ? { application: found, held: await heldBelow(found, isSynced, world, situation) } : { held: [] };
+    const isRequested = (entry: unknown): boolean => resources?.some((one) => isEntryOf(one, entry)) ?? true;
+    return found
+      ? { application: found, held: await stoppedBelow(found, isRequested, world, situation) }
+      : { held: [] };
   },
   plan,
 });
@@ -103,8 +105,8 @@ function plan(given: Input, { application, held }: Seen, situation: Situation): 
     };
   const refused =
     refusalOf(application) ??
-    startsHeld(application, 'sync', situation) ??
-    endsProtection(given.application, held, situation);
+    refusalIfHeldElsewhere(application, 'sync', situation) ??
+    refusalIfStopped(given.application, held, situation);
   if (refused) return { ...refused, evidence };
   const item = syncItem(given, application, situation);
   return { effect: 'changes', items: [item], because: item.because, evidence };

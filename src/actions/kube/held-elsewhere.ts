@@ -13,11 +13,11 @@ export function heldElsewhere(
   written: KubeObject,
   situation: Situation,
 ): Extract<Planned, { effect: 'blocked' }> | undefined {
-  return isActing(written) ? startsHeld(live, 'start', situation) : undefined;
+  return isActing(written) ? refusalIfHeldElsewhere(live, 'start', situation) : undefined;
 }
 
 /** The same for a write that makes the object act once, such as a sync. `verb` says what the write does. */
-export function startsHeld(
+export function refusalIfHeldElsewhere(
   live: KubeObject,
   verb: 'start' | 'sync',
   situation: Situation,

@@ -28,7 +28,8 @@ it.each([
     const object = { apiVersion: `${group}/${version}`, kind, metadata: { name: 'it', namespace: 'tools' } };
     const resources = [{ group, version, kind, ...object.metadata }, SETTINGS].map((one) => ({
       ...one,
-      status: 'OutOfSync',
+      // a difference that Argo CD ignores is written all the same
+      status: one.kind === 'Deployment' ? 'Synced' : 'OutOfSync',
     }));
     const platform = app('platform', { automated: null, status: { sync: { status: 'OutOfSync' }, resources } });
     const held = noted(object, { [note]: '{}' });
