@@ -428,12 +428,12 @@ phases:
           path: '${{ params.manifests }}'
           mode: create
           exclude: [PersistentVolume, PersistentVolumeClaim]
-        gate: { confirm: true, message: 'Let queries in? Customers then see their data again' }
+        gate: { confirm: true, checkData: true, message: 'Let queries in? Customers then see their data again' }
       - id: queries-start
         title: Start Deployment queries
         uses: kube/start
         with: { namespace: '${{ params.namespace }}', deployments: [queries] }
-        gate: { confirm: true, message: 'Let queries in? Customers then see their data again' }
+        gate: { confirm: true, checkData: true, message: 'Let queries in? Customers then see their data again' }
         verify:
           - http: { url: '${{ params.queriesUrl }}' }
             expect: self.status == 200

@@ -60,10 +60,13 @@ export async function verify(name: string | undefined, target: string | undefine
       foresight: tools.foresight,
     });
     const env = environmentIn(state, environmentOf(parameters, session.target, session.impactAt));
+    const isUnfinished = !isOver(state) && state.proof === undefined;
     const recovered = await recoveredIn(
       state,
       { runbook: session.runbook, planning, environment: () => env },
       store.blobs,
+      // a gate with checkData sends the person here, and looks at skipped steps too
+      { withSkipped: isUnfinished },
     );
     if (!recovered)
       throw new DrctlError(
@@ -74,7 +77,6 @@ export async function verify(name: string | undefined, target: string | undefine
           nextSteps: [`drctl status ${run}`],
         },
       );
-    const isUnfinished = !isOver(state) && state.proof === undefined;
     return { run, isUnfinished, findings: worstFirst(await tools.prover(recovered, world)) };
   } finally {
     await session.opened.close();

@@ -20,6 +20,7 @@ import { conflictGuard, observeApply, type ApplySeen, type Wanted } from './appl
 import { besides, holds, merged, partOf, sameForServer } from './compare.ts';
 import { placeholderText } from './placeholders.ts';
 import { type EmptyClaim, emptyGuard } from './empty-claims.ts';
+import { unmatchedText } from './hooks.ts';
 import { keptText } from './kept-claims.ts';
 import { tierOf } from './order.ts';
 
@@ -241,7 +242,7 @@ function refusals(given: ApplyInput, seen: ApplySeen, situation: Situation): Ref
   }));
   const unmatched = seen.unmatched.map((one) => ({
     key: one,
-    text: `no manifest of ${given.path} answers to "${one}"`,
+    text: unmatchedText(one, given.path, [...seen.hooks, ...seen.installers]),
     next: ['mend "only" in the step'],
   }));
   const twice = seen.twice.map(({ key, files }) => ({

@@ -31,3 +31,9 @@ export function fillsNewVolume(object: KubeObject): boolean {
 function momentsOf({ metadata: { annotations = {} } }: KubeObject, key: string): string[] {
   return annotations[key]?.split(',').map((one) => one.trim()) ?? [];
 }
+
+/** Why a word of `only` selects nothing. `hooks` are those that were left out, as `Kind/name`. */
+export function unmatchedText(word: string, path: string, hooks: readonly string[]): string {
+  if (hooks.includes(word)) return `${word} of ${path} is a hook, and drctl does not start it`;
+  return `no manifest of ${path} answers to "${word}"`;
+}

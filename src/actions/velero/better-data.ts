@@ -1,6 +1,6 @@
 import { isOfOldVolume } from '../../inventory/copies.ts';
 import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
-import { protectorNote } from '../../inventory/held-disks.ts';
+import { protectorNote } from '../../inventory/noted-disks.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, type Stray, taggedDisks } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
@@ -110,7 +110,7 @@ function sourceDoubt({ id }: CloudVolume): Chosen['guards'][number] {
 function snapshotDoubt({ id, startTime, madeFor, volumeId }: CloudSnapshot): Chosen['guards'][number] {
   return {
     guard: { name: 'newer-snapshot', object: id, evidence: digestOf({ snapshot: id }), overridable: true },
-    because: `snapshot ${id} of ${madeFor.name === undefined ? `disk ${volumeId}` : `claim ${madeFor.name}`} was taken at ${startTime}, after the backup: it has newer data`,
+    because: `snapshot ${id} of ${madeFor.name === undefined ? `disk ${volumeId}` : `claim ${madeFor.name}`} was taken at ${startTime}, after the backup: it has newer data${madeFor.name === undefined ? ' of that disk, which may be of another namespace' : ''}`,
     next: ['to use the snapshots, take ebs/restore in the place of this step, as the runbook namespace-deleted does'],
   };
 }

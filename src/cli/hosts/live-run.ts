@@ -5,8 +5,7 @@ import type { Outline } from './outline.ts';
 
 export interface Wait {
   readonly because: string;
-  /** Milliseconds since the epoch: when it is given up, if nothing changes. */
-  /** Absent: it waits only for answers of servers, and has no limit of its own. */
+  /** Milliseconds since the epoch: when it is given up, if nothing changes. Absent: it waits only for answers of servers, and has no limit of its own. */
   readonly until?: number;
   readonly progress?: Progress;
 }

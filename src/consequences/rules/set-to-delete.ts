@@ -1,3 +1,4 @@
+import { HOUR } from '../../inventory/lately.ts';
 import { textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
@@ -35,7 +36,6 @@ export function claimsSetToDelete(view: ClusterView): SetToDelete[] {
 }
 
 /** Velero looks for expired backups once an hour (velero docs: `--garbage-collection-frequency`). */
-const HOUR = 3_600_000;
 
 /** One backup of each writable location that Velero should have deleted by now. Something that is broken keeps it. */
 export function backupsSetToDelete(view: ClusterView): SetToDelete[] {

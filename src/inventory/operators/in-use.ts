@@ -1,6 +1,5 @@
+import { HOUR } from '../lately.ts';
 import type { PvFacts } from '../persistent-volume.ts';
-
-const HOUR = 3_600_000;
 
 /**
  * The volumes of one database that its members were on when the disaster began. An operator replaces members, and their volumes stay
