@@ -2,6 +2,7 @@ import { claimFactsOf } from '../inventory/claim.ts';
 import { isThere, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { LATELY, RECENT } from '../inventory/lately.ts';
 import { isNewer } from '../inventory/new-volumes.ts';
+import { notedClaimOf, protectorNote } from '../inventory/noted-disks.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, straysIn, taggedDisks, withOwners } from '../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
@@ -11,7 +12,7 @@ import { counted } from '../model/counted.ts';
 import { digestOf } from '../model/digest.ts';
 import { isDrctlError } from '../model/errors.ts';
 import { HOLD_TAG, isHeldBy } from '../model/owner-tags.ts';
-import type { CloudFilter } from '../ports/disks.ts';
+import type { CloudFilter, CloudVolume } from '../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { notedReplicas } from './members.ts';
 
@@ -63,9 +64,9 @@ export async function waitingAnywhere(world: ReadWorld, situation: Asking): Prom
     volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? (ec2VolumeIdOf(handle) ?? []) : [])),
   );
   const bare = (await cloudOf(world, { tagged: HOLD_TAG })).flatMap((disk) => {
-    const claim = isHeldBy(target, disk.tags) && isThere(disk) && !used.has(disk.id) ? claimIn(disk) : undefined;
-    const label = claim && `${claim.namespace}/${claim.name}`;
-    return label === undefined || standing.has(label) ? [] : notBack(label);
+    if (!isHeldBy(target, disk.tags) || !isThere(disk) || used.has(disk.id)) return [];
+    const labels = [claimIn(disk), notedClaimOf(disk)].flatMap((one) => (one ? `${one.namespace}/${one.name}` : []));
+    return labels.filter((label) => !standing.has(label)).map(notBack);
   });
   const own = await unfinishedIn(world, about === undefined ? [] : [about], situation);
   return [...new Set([...waiting, ...bare, ...Object.values(own).flat()])];
@@ -111,7 +112,7 @@ export async function unfinishedIn(
     const isHit = namespace === situation.about || bound.size === 0;
     const away = isHit ? await dataAway(namespace, volumes, world, situation) : [];
     const bare = strays.filter(({ pv, claim }) => !pv && claim.namespace === namespace && !bound.has(claim.name));
-    waiting.push(...bare.map(({ claim }) => notBack(`${namespace}/${claim.name}`)));
+    waiting.push(...bare.map(({ claim, disk }) => notBack(`${namespace}/${claim.name}`) + othersNote(disk, situation)));
     waiting.push(...away.flatMap((name) => (bound.has(name) ? [] : notBack(`${namespace}/${name}`))));
     const stopped = (kind: string, found: readonly SetFacts[]): string[] =>
       found.flatMap((set) =>
@@ -120,6 +121,11 @@ export async function unfinishedIn(
     return [namespace, [...new Set(waiting), ...stopped('StatefulSet', sets), ...stopped('Deployment', deployments)]];
   });
   return Object.fromEntries(await Promise.all(found));
+}
+
+/** A disk that only the note of another target ties to the claim may be of another cluster. */
+function othersNote(disk: CloudVolume, { target }: Asking): string {
+  return notedClaimOf(disk) && !isHeldBy(target, disk.tags) ? `, if ${disk.id}${protectorNote(disk)} is its disk` : '';
 }
 
 /** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot of late is left. */

@@ -57,12 +57,12 @@ export function inventoryOf(survey: Survey): InventoryRow[] {
       const pv = survey.strayed?.find(({ handle }) => ec2VolumeIdOf(handle) === cloud.id);
       return rowOf({ cloud, attachments: [], ...(pv && { pv }) }, ownerOf(cloud) ?? '', 'none');
     });
-  const held = (survey.cloud?.held ?? [])
+  const noted = (survey.cloud?.noted ?? [])
     .filter(({ id }) => !byId.has(id))
     .map((cloud) => rowOf({ cloud, attachments: [] }, ownerOf(cloud) ?? '', 'none'));
   // no claim of this cluster is contested by what another cluster has
   const elsewhere = (survey.cloud?.elsewhere ?? []).map((cloud) => rowOf({ cloud, attachments: [] }, '', 'none'));
-  return markContested([...rows, ...orphans, ...held, ...elsewhere]).toSorted(byClaimThenVolume);
+  return markContested([...rows, ...orphans, ...noted, ...elsewhere]).toSorted(byClaimThenVolume);
 }
 
 /** What no cloud was asked about is never certain. */

@@ -11,7 +11,7 @@ import {
   type Problem,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { protectorNote } from './held-disks.ts';
+import { protectorNote } from './noted-disks.ts';
 import { isClone, newClaimProblems, isNewer } from './new-volumes.ts';
 import { laterUseProblems, otherDiskProblems, otherFormatProblems } from './other-disk.ts';
 import { folderDoubt } from './node-folders.ts';
@@ -77,11 +77,11 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       ? ''
       : `; ${since} made after the incident start: "newClaims: replace" in the step sets those aside`;
   };
-  const held =
-    survey.cloud?.held?.filter(
+  const noted =
+    survey.cloud?.noted?.filter(
       (disk) => disk.madeFor.namespace === claim.namespace && disk.madeFor.name === claim.name,
     ) ?? [];
-  if (!first && held.length > 0 && claim.chosen === undefined) return [onlyHeld(held, name)];
+  if (!first && noted.length > 0 && claim.chosen === undefined) return [onlyNoted(noted, name)];
   if (!first && setAside.length > 0)
     return [
       {
@@ -127,7 +127,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
   ];
 }
 
-function onlyHeld(disks: readonly CloudVolume[], claim: string): Problem {
+function onlyNoted(disks: readonly CloudVolume[], claim: string): Problem {
   return {
     code: 'no-volume',
     text: `no PersistentVolume is left of claim ${claim}. drctl has seen it on ${disks.map((disk) => `${disk.id}${protectorNote(disk)}`).join(' and ')}`,
@@ -135,7 +135,7 @@ function onlyHeld(disks: readonly CloudVolume[], claim: string): Problem {
   };
 }
 
-/** A restore into another namespace, as for a test, gives the new disk the tags of the original. One that got there since the incident start may be the original. */
+/** A restore into another namespace, as for a test, gives the new disk the tags of the original. A disk that the other claim got only after the incident start may be the original itself. */
 function isOthersCopy(
   { cloud, under }: Candidate,
   { namespace }: ExpectedClaim,

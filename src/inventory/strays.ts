@@ -4,7 +4,7 @@ import { isHeldBy } from '../model/owner-tags.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { disksIn, isTaken, isThere, type Disk, type DiskScope } from './disks.ts';
-import { heldDisksIn } from './held-disks.ts';
+import { notedDisksIn } from './noted-disks.ts';
 import { isMadeAfter } from './lately.ts';
 import { isNewer, isRestored } from './new-volumes.ts';
 import type { ClaimRefFacts, PvFacts } from './persistent-volume.ts';
@@ -40,7 +40,7 @@ export async function straysIn(
 ): Promise<Stray[]> {
   const [tagged, noted] = await Promise.all([
     taggedDisks(namespaces, pvs, world, { endpoint, cluster }),
-    heldDisks(namespaces, pvs, world, { endpoint, cluster }),
+    notedDisks(namespaces, pvs, world, { endpoint, cluster }),
   ]);
   // a disk whose tags and note name two claims counts for both
   const disks = [...tagged, ...noted];
@@ -99,14 +99,14 @@ export async function taggedDisks(
 }
 
 /** Disks on which `ebs/mark` has noted a claim of these namespaces. They come back as if they had been made for it. */
-async function heldDisks(
+async function notedDisks(
   namespaces: readonly string[],
   pvs: readonly PvFacts[],
   { cloud }: Pick<ReadWorld, 'cloud'>,
   where: Pick<DiskScope, 'endpoint' | 'cluster'>,
 ): Promise<Disk[]> {
-  const held = (await heldDisksIn(cloud)).filter(({ madeFor }) => namespaces.includes(madeFor.namespace ?? ''));
-  const claims = new Map(held.map(({ id, madeFor }) => [id, madeFor]));
+  const noted = (await notedDisksIn(cloud)).filter(({ madeFor }) => namespaces.includes(madeFor.namespace ?? ''));
+  const claims = new Map(noted.map(({ id, madeFor }) => [id, madeFor]));
   const disks = claims.size === 0 ? [] : await disksIn(cloud, pvs, { ...where, ids: [...claims.keys()], asked: [] });
   return disks.map((disk) => ({ ...disk, volume: { ...disk.volume, madeFor: { ...claims.get(disk.volume.id) } } }));
 }

@@ -6,7 +6,7 @@ import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
 import { claimFactsOf, type ClaimFacts } from './claim.ts';
 import { disksIn, type Disk } from './disks.ts';
 import { listAt, textAt } from './fields.ts';
-import { heldDisksIn } from './held-disks.ts';
+import { notedDisksIn } from './noted-disks.ts';
 import { OLD_ZONE_KEY, pvFactsOf, type PvFacts } from './persistent-volume.ts';
 import { diskKeysOf } from './same-disk.ts';
 import { ec2VolumeIdOf, namesOfVolume } from './volume-handle.ts';
@@ -45,7 +45,7 @@ export interface CloudFacts {
   /** Those count as another cluster's only because the volumes of this one name no cluster. */
   readonly isNameless?: true;
   /** Disks without a PersistentVolume that only a note of `ebs/mark` ties to a claim in scope. No claim gets one unless a person names it. */
-  readonly held?: readonly CloudVolume[];
+  readonly noted?: readonly CloudVolume[];
   /** Ids of those volumes of which nothing tells that they are this cluster's. */
   readonly unclear?: readonly string[];
 }
@@ -135,17 +135,17 @@ async function cloudFacts(
   const ids = [...new Set([...standing, ...(scope.disks ?? [])])];
   try {
     const asked = claims.map(({ volumeName }) => volumeName);
-    const [disks, noted] = await Promise.all([
+    const [disks, allNoted] = await Promise.all([
       disksIn(world.cloud, pvs, {
         asked,
         ...scope,
         ids,
         everyNamespace: scope.namespace === undefined,
       }),
-      heldDisksIn(world.cloud),
+      notedDisksIn(world.cloud),
     ]);
     const used = new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
-    const held = noted.filter(
+    const noted = allNoted.filter(
       ({ id, madeFor }) => !used.has(id) && (scope.namespace ?? madeFor.namespace) === madeFor.namespace,
     );
     const ownedBy = (is: Disk['owner']['is']) =>
@@ -153,7 +153,7 @@ async function cloudFacts(
     const [elsewhere, unclear] = [ownedBy('other'), ownedBy('unclear')];
     return {
       volumes: disks.filter(({ owner }) => owner.is !== 'other').map(({ volume }) => volume),
-      ...(held.length > 0 && { held }),
+      ...(noted.length > 0 && { noted }),
       ...(elsewhere.length > 0 && { elsewhere }),
       ...(disks.some(({ owner }) => isAssumed(owner)) && { isNameless: true }),
       ...(unclear.length > 0 && { unclear: unclear.map(({ id }) => id) }),

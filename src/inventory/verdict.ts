@@ -36,7 +36,7 @@ export function verdictsOf(
     volumes.flatMap((pv) => (isIdleSince(pv, when) ? [[pv.name, pv.phaseSince ?? ''] as const] : [])),
   );
   const disks = new Map([...(cloud?.volumes ?? []), ...(cloud?.elsewhere ?? [])].map((one) => [one.id, one]));
-  const held = new Set(cloud?.held?.map(({ id }) => id));
+  const noted = new Set(cloud?.noted?.map(({ id }) => id));
   const theirs = new Set(cloud?.elsewhere?.map(({ id }) => id));
   const untimed = when.impactAt === undefined ? '; --incident-start tells which is new' : '';
   const unless = cloud?.isNameless ? '. That may be this cluster: drctl does not know its name' : '';
@@ -53,7 +53,7 @@ export function verdictsOf(
     if (certainty === 'gone') return { state: 'missing', because: 'EC2 has no such volume' };
     if (disk && theirs.has(volume))
       return { state: "another cluster's", because: `made for cluster ${disk.clusters.join(' and ')}${unless}` };
-    if (!disk && held.has(volume)) return { state: 'in doubt', because: 'only a note of drctl names this claim' };
+    if (!disk && noted.has(volume)) return { state: 'in doubt', because: 'only a note of drctl names this claim' };
     if (!disk) return { state: 'in doubt', because: 'no cloud was asked about it' };
     if (isUnfinished(disk)) return { state: 'in doubt', because: `its state in EC2 is ${disk.state}` };
     const taken = strayed.find(({ name }) => name === row.pv)?.claim;

@@ -24,7 +24,7 @@ export const SOURCE_CLUSTER_TAG = 'drctl/source-cluster';
 export const HOLD_TAG = 'drctl/do-not-delete';
 
 /** Beside the do-not-delete tag, on a disk whose other tags do not name its claim. Its value is `namespace/claim`. It stops a run, and never decides which disk a claim gets. */
-export const HELD_FOR_TAG = 'drctl/held-for';
+export const LAST_CLAIM_TAG = 'drctl/last-claim';
 
 /** drctl's own, on the snapshots and disks that it makes: `target/step`. Set in the creating call, so that none exists without it. */
 export const STEP_TAG = 'drctl/step';

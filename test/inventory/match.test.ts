@@ -25,7 +25,7 @@ it.each([
 );
 
 it('offers a disk on which drctl has noted the claim, with the target of that run, and does not take it', async () => {
-  const tags = { 'drctl/do-not-delete': 'staging/hold', 'drctl/held-for': 'shop/data-kafka-0' };
+  const tags = { 'drctl/do-not-delete': 'staging/hold', 'drctl/last-claim': 'shop/data-kafka-0' };
   const [match] = matchVolumes(await surveyOf({ volumes: [ec2Volume('vol-7', { tags })] }), [claim]);
   expect(match?.own).toBeUndefined();
   expect(match?.problems[0]?.text).toContain('vol-7 (protected by a run on target staging)');

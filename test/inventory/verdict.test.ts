@@ -69,7 +69,7 @@ it.each([
 });
 
 it('lists a disk of which only a note of drctl names the claim', async () => {
-  const volumes = [ec2Volume('vol-7', { tags: { 'drctl/held-for': 'shop/uploads' } })];
+  const volumes = [ec2Volume('vol-7', { tags: { 'drctl/last-claim': 'shop/uploads' } })];
   const found = await survey(stillWorld({ volumes }), { endpoint: 'cluster', namespace: 'shop' });
   const rows = inventoryOf(found);
   expect(rows).toMatchObject([{ claim: 'shop/uploads', volume: 'vol-7' }]);

@@ -1,10 +1,14 @@
 import { isAssumed } from '../../inventory/disk-owner.ts';
-import type { Disk, NamespaceDisks } from '../../inventory/disks.ts';
-import { isEbs } from '../../inventory/volume-handle.ts';
-import type { Planned } from '../../model/action.ts';
+import { type Disk, disksOfNamespace, isThere, type NamespaceDisks } from '../../inventory/disks.ts';
+import { notedClaimOf, notedDisksIn } from '../../inventory/noted-disks.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf, isEbs } from '../../inventory/volume-handle.ts';
+import type { Planned, Situation } from '../../model/action.ts';
 import type { Scope } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
+import { isHeldBy } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
 
 /** What is read to tell the volumes of a namespace. */
@@ -14,6 +18,40 @@ export function diskReads(namespace: string, moreKinds: readonly string[] = []):
     ...onEitherCluster({ ...read, kinds: ['PersistentVolume'] }),
     ...onEitherCluster({ ...read, kinds: ['PersistentVolumeClaim', ...moreKinds], namespaces: [namespace] }),
   ];
+}
+
+/**
+ * The disks of the namespace, and those without a PersistentVolume on which a run on this target has noted one of its claims.
+ * That run has seen them in this cluster. `only` limits them to these ids.
+ */
+export async function disksToProtect(
+  namespace: string,
+  world: ReadWorld,
+  situation: Situation,
+  only?: readonly string[],
+): Promise<NamespaceDisks> {
+  const found = await disksOfNamespace(namespace, world, situation, only);
+  const known = new Map(found.disks.map((disk) => [disk.volume.id, disk]));
+  const ids = only
+    ? []
+    : (await notedDisksIn(world.cloud)).filter(({ madeFor }) => madeFor.namespace === namespace).map(({ id }) => id);
+  const missing = ids.filter((id) => !known.has(id));
+  const more = missing.length === 0 ? [] : await unusedDisks(missing, world, situation);
+  const isOurs = ({ volume }: Pick<Disk, 'volume'>): boolean =>
+    isHeldBy(situation.target, volume.tags) && notedClaimOf(volume)?.namespace === namespace;
+  const disks = [...found.disks, ...more.filter(isOurs)].map((disk): Disk =>
+    !disk.pv && isOurs(disk) ? { ...disk, owner: { is: 'target' } } : disk,
+  );
+  return { ...found, disks };
+}
+
+async function unusedDisks(ids: readonly string[], world: ReadWorld, { endpoint }: Situation): Promise<Disk[]> {
+  const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
+  const used = new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
+  const volumes = await world.cloud.volumes({ ids });
+  return volumes.flatMap((volume) =>
+    isThere(volume) && !used.has(volume.id) ? { volume, owner: { is: 'target' } } : [],
+  );
 }
 
 /** Disks of another cluster do not count. */

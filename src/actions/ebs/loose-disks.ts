@@ -14,9 +14,14 @@ export function goneText(ids: readonly string[], namespace: string): string | un
 
 /** Kubernetes gives a volume without a `claimRef` to any claim that fits (fact 6). Neither a tag nor policy Retain stops its pod from writing. */
 export function unreservedTexts(disks: readonly Disk[], namespace: string): string[] {
+  const home = new Set(
+    disks.flatMap(({ pv }) => (pv?.phase === 'Bound' && pv.claim?.namespace === namespace ? pv.claim.name : [])),
+  );
   const own = disks.flatMap(({ volume, pv }) => {
     const claim = claimIn(volume);
-    return pv && claim?.namespace === namespace ? [{ id: volume.id, pv, name: claim.name }] : [];
+    // a restore for a test gives its disk the tags of the original
+    const isCopy = volume.snapshotId !== undefined && home.has(claim?.name ?? '');
+    return pv && !isCopy && claim?.namespace === namespace ? [{ id: volume.id, pv, name: claim.name }] : [];
   });
   const [lent, ...moreLent] = own.filter(
     ({ pv }) => pv.claim && pv.claim.namespace !== namespace && pv.movedFrom === undefined,

@@ -3,16 +3,25 @@ import { isAssumed } from '../../inventory/disk-owner.ts';
 import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
 import { sourcesOf } from '../../inventory/copies.ts';
-import { disksOfNamespace, snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
+import { snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { notedClaimOf } from '../../inventory/noted-disks.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { currentTag } from '../../model/old-names.ts';
-import { HELD_FOR_TAG, HOLD_TAG } from '../../model/owner-tags.ts';
+import { LAST_CLAIM_TAG, HOLD_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
-import { diskReads, doubtsEvidence, doubtsOf, hasNoVolume, onlySnapshots, withoutDisks } from './disks.ts';
+import {
+  diskReads,
+  disksToProtect,
+  doubtsEvidence,
+  doubtsOf,
+  hasNoVolume,
+  onlySnapshots,
+  withoutDisks,
+} from './disks.ts';
 import { goneText, unreservedTexts } from './loose-disks.ts';
 
 const input = z.strictObject({
@@ -65,7 +74,7 @@ export const ebsMark = defineAction<ReadWorld, Input, Seen>({
 });
 
 async function observe({ namespace, state }: Input, world: ReadWorld, situation: Situation, only?: readonly string[]) {
-  const found = await disksOfNamespace(namespace, world, situation, only);
+  const found = await disksToProtect(namespace, world, situation, only);
   const used = found.disks.flatMap(({ pv, volume }) => (state === 'released' && pv?.phase === 'Bound' ? volume : []));
   const copied = [...(await sourcesOf(used, world.cloud)).values()].flatMap(({ disk }) => disk ?? []);
   const snapshots =
@@ -153,7 +162,7 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
 
 /** Where no volume is bound to its claim, this one may be what it waits for. */
 function claimOf({ pv, volume }: Pick<Disk, 'pv' | 'volume'>): string {
-  const claim = pv?.claim ?? claimIn(volume);
+  const claim = pv?.claim ?? (tagOf(volume) && notedClaimOf(volume)) ?? claimIn(volume);
   return claim ? `${claim.namespace}/${claim.name}` : volume.id;
 }
 
@@ -194,14 +203,14 @@ function changeOf(disk: Disk, namespace: string, mark: string) {
   const resource = { kind: 'Volume' as const, id };
   const found = tagOf(disk.volume);
   if (found) {
-    const noted = tags[HELD_FOR_TAG];
-    const remove = { [found[0]]: found[1], ...(noted !== undefined && { [HELD_FOR_TAG]: noted }) };
+    const noted = tags[LAST_CLAIM_TAG];
+    const remove = { [found[0]]: found[1], ...(noted !== undefined && { [LAST_CLAIM_TAG]: noted }) };
     return tagResource({ resource, remove, before: remove });
   }
   // once somebody deletes its PersistentVolume, nothing else says whose data this is
   const isUnsaid = disk.pv?.claim?.namespace === namespace && claimOf(disk) !== claimOf({ volume: disk.volume });
   const hasRoom = Object.keys(tags).filter((key) => !key.startsWith('aws:')).length + 2 <= MOST_TAGS;
-  const set = { [HOLD_TAG]: mark, ...(isUnsaid && hasRoom && { [HELD_FOR_TAG]: claimOf(disk) }) };
+  const set = { [HOLD_TAG]: mark, ...(isUnsaid && hasRoom && { [LAST_CLAIM_TAG]: claimOf(disk) }) };
   return tagResource({
     resource,
     set,

@@ -2,16 +2,11 @@ import { z } from 'zod';
 import { sourceTagOf } from '../../inventory/cluster-note.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { DISK_MADE_TAG } from '../../inventory/copies.ts';
-import {
-  disksOfNamespace,
-  isThere,
-  snapshotsOfNamespace,
-  type Disk,
-  type NamespaceDisks,
-} from '../../inventory/disks.ts';
+import { isThere, snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { dumpedObjects, dumpedVolumesOf } from '../../inventory/dumped-claims.ts';
-import { heldDisksIn } from '../../inventory/held-disks.ts';
+import { SECOND } from '../../inventory/lately.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { notedClaimOf } from '../../inventory/noted-disks.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
@@ -19,7 +14,7 @@ import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
-import { CLUSTER_TAG, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
+import { CLUSTER_TAG, isHeldBy, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -27,6 +22,7 @@ import { CHANGE_TAG, snapshotVolume } from '../../changes/index.ts';
 import { snapshotSourcesIn, snapshotsOfContents } from '../../inventory/volume-snapshots.ts';
 import {
   diskReads,
+  disksToProtect,
   doubtsEvidence,
   doubtsOf,
   hasNoVolume,
@@ -73,9 +69,6 @@ interface Seen extends NamespaceDisks {
   readonly now: number;
 }
 
-/** Kubernetes says when a volume was released to the second. */
-const SECOND = 1_000;
-
 /** A snapshot contains what was on the disk at the moment of the call, also while it is still pending (fact 51). */
 export const ebsSnapshot = defineAction<ReadWorld, Input, Seen>({
   name: 'ebs/snapshot',
@@ -105,7 +98,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   return { ...found, snapshots, left, now: targetTime(world) };
 }
 
-/** Ids of disks that may have no tags: a person has chosen them for a claim, `ebs/mark` has noted one on them, or a PersistentVolume or a snapshot in the manifests names them. */
+/** Ids of disks that may have no tags: a person has chosen them for a claim, or a PersistentVolume or a snapshot in the manifests names them. */
 async function namedDisks({ namespace, manifests }: Input, world: ReadWorld, situation: Situation): Promise<string[]> {
   if (namespace === undefined) return [];
   const objects = await dumpedObjects(manifests, world, situation);
@@ -113,12 +106,7 @@ async function namedDisks({ namespace, manifests }: Input, world: ReadWorld, sit
     ...dumpedVolumesOf(namespace, objects, situation, { unpaired: true }),
     ...snapshotSourcesIn(objects, namespace).filter((one) => one.namespace === namespace),
   ];
-  const held = (await heldDisksIn(world.cloud)).filter(({ madeFor }) => madeFor.namespace === namespace);
-  const named = [
-    ...Object.values(choicesIn(namespace, situation.choices)),
-    ...dumped.map(({ handle }) => handle),
-    ...held.map(({ id }) => id),
-  ];
+  const named = [...Object.values(choicesIn(namespace, situation.choices)), ...dumped.map(({ handle }) => handle)];
   return [...new Set(named.flatMap((one) => ec2VolumeIdOf(one) ?? []))];
 }
 
@@ -143,7 +131,7 @@ async function withNamed(
   situation: Situation,
   only?: readonly string[],
 ): Promise<NamespaceDisks> {
-  const found = await disksOfNamespace(namespace, world, situation, only);
+  const found = await disksToProtect(namespace, world, situation, only);
   const known = new Set(found.disks.map(({ volume }) => volume.id));
   const ids = named.filter((id) => !known.has(id));
   if (!ids.some((id) => only?.includes(id) ?? true)) return found;
@@ -240,14 +228,15 @@ function changeOf(disk: Pick<Disk, 'volume' | 'pv'>, { snapshots }: Seen, situat
   return snapshotVolume({
     volumeId: id,
     description: `drctl ${address}`,
-    tags: { ...originOf(disk), [STEP_TAG]: address, [CHANGE_TAG]: changeId },
+    tags: { ...originOf(disk, situation), [STEP_TAG]: address, [CHANGE_TAG]: changeId },
   });
 }
 
 /** Once the volume is gone, nothing else says whose data it was. */
-function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, string> {
-  const claim = claimIn(volume) ?? pv?.claim;
-  const [tagged, bound] = [claim, pv?.claim].map((one) => one && `${one.namespace}/${one.name}`);
+function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>, { target }: Situation): Record<string, string> {
+  const last = pv?.claim ?? (isHeldBy(target, volume.tags) ? notedClaimOf(volume) : undefined);
+  const claim = claimIn(volume) ?? last;
+  const [tagged, bound] = [claim, last].map((one) => one && `${one.namespace}/${one.name}`);
   const [cluster, ...others] = volume.clusters;
   return {
     // the disk was moved by hand, or its claim is on a wrong disk: only a person can tell

@@ -123,7 +123,7 @@ export function blocked(
     ...(problems.some(([, code]) => code === 'two-claims') && { lasting: true }),
     ...mindOf(
       onNewVolumesText(all),
-      goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? [])]),
+      goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? []), ...(cloud?.noted ?? [])]),
       stubborn && `The claims may not come back without your help: ${stubborn.text}`,
     ),
     next: [

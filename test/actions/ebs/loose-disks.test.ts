@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
-import { unfinishedIn } from '../../../src/actions/unfinished.ts';
+import { unfinishedIn, waitingAnywhere } from '../../../src/actions/unfinished.ts';
 import { ec2Volume, ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
 import { type Still, stillWorld } from '../../inventory/still-world.ts';
 import { changesIn, planIn } from '../planning.ts';
 
 const mark = (world: Still, state = 'held') => planIn(ebsMark, { namespace: 'shop', state }, world);
-const HELD = { 'drctl/do-not-delete': 'prod-eu/step', 'drctl/held-for': 'shop/data-kafka-0' };
+const HELD = { 'drctl/do-not-delete': 'prod-eu/step', 'drctl/last-claim': 'shop/data-kafka-0' };
 
 describe('a disk whose tags do not name its claim', () => {
   it('gets a note of that claim with the do-not-delete tag, and loses both together', async () => {
@@ -15,7 +15,7 @@ describe('a disk whose tags do not name its claim', () => {
     const tagged = await mark({ objects, volumes: [ec2Volume('vol-0', { tags: {} })] });
     expect(changesIn(tagged)[0]?.after).toEqual({ tags: HELD });
     const released = await mark({ objects, volumes: [ec2Volume('vol-0', { tags: HELD })] }, 'released');
-    expect(changesIn(released)[0]?.after).toEqual({ tags: { 'drctl/do-not-delete': null, 'drctl/held-for': null } });
+    expect(changesIn(released)[0]?.after).toEqual({ tags: { 'drctl/do-not-delete': null, 'drctl/last-claim': null } });
   });
 
   it('gets only the do-not-delete tag where EC2 has no room for both', async () => {
@@ -33,6 +33,27 @@ describe('a disk whose tags do not name its claim', () => {
   it('gets a snapshot once its PersistentVolume is gone', async () => {
     const planned = await planIn(ebsSnapshot, { namespace: 'shop' }, { volumes: [ec2Volume('vol-0', { tags: HELD })] });
     expect(changesIn(planned)).toMatchObject([{ kind: 'ec2/create-snapshot' }]);
+    expect(JSON.stringify(changesIn(planned))).toContain('pvc/name":"data-kafka-0"');
+  });
+
+  it('keeps a deployer waiting that may deploy to any namespace', async () => {
+    const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: HELD })] });
+    expect(await waitingAnywhere(world, { target: 'prod-eu' })).toEqual([
+      'claim shop/data-kafka-0 is not recovered yet',
+    ]);
+  });
+
+  it('counts as tagged without its PersistentVolume, and keeps the tag until its claim is back', async () => {
+    const world = { volumes: [ec2Volume('vol-0', { tags: HELD })] };
+    expect(await mark(world)).toMatchObject({ effect: 'satisfied', because: '1 volumes have the do-not-delete tag' });
+    expect((await mark(world, 'released')).mind).toContain('1 volume keeps the do-not-delete tag');
+  });
+
+  it('is left alone if another target wrote the note, and a deployer that waits for it names that target', async () => {
+    const world = { volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/do-not-delete': 'west/step' } })] };
+    expect(await planIn(ebsSnapshot, { namespace: 'shop' }, world)).toMatchObject({ effect: 'blocked' });
+    const { shop } = await unfinishedIn(stillWorld(world), ['shop'], { target: 'prod-eu' });
+    expect(shop?.join()).toContain('if vol-0 (protected by a run on target west) is its disk');
   });
 
   it('a disk with the tags of its claim gets no such note', async () => {
@@ -45,7 +66,7 @@ describe('a disk whose tags do not name its claim', () => {
     ['blog/data-kafka-0', []],
     ['shop/$(reboot)', []],
   ])('keeps a deployer waiting once its PersistentVolume is gone, by the note %s', async (note, waiting) => {
-    const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/held-for': note } })] });
+    const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/last-claim': note } })] });
     expect(await unfinishedIn(world, ['shop'], { target: 'prod-eu' })).toEqual({ shop: waiting });
   });
 });
@@ -67,4 +88,11 @@ it.each<[string, Still, string]>([
   ],
 ])('ebs/mark warns of a disk that %s', async (_, world, warning) => {
   expect((await mark(world)).mind).toContain(warning);
+});
+
+it('ebs/mark does not warn of a test copy beside the original', async () => {
+  const copy = { name: 'pv-1', handle: 'vol-1', claim: 'test/data-kafka-0', phaseSince: '2026-11-20T11:00:00Z' };
+  const objects = [pvObject({ phase: 'Bound' }), pvObject({ ...copy, phase: 'Bound' })];
+  const volumes = [ec2Volume(), ec2VolumeFor('vol-1', 'data-kafka-0', { snapshotId: 'snap-1' })];
+  expect((await mark({ objects, volumes })).mind).toBeUndefined();
 });

@@ -37,7 +37,7 @@ describe('ebs/mark', () => {
     ]);
     expect(planned).toMatchObject({ because: '1 of 2 volumes lack the do-not-delete tag' });
     expect(itemsOf(planned).map(({ key, changes }) => [key, changes[0]?.after])).toEqual([
-      ['vol-0', { tags: { 'drctl/do-not-delete': 'prod/hold', 'drctl/held-for': 'shop/data-0' } }],
+      ['vol-0', { tags: { 'drctl/do-not-delete': 'prod/hold', 'drctl/last-claim': 'shop/data-0' } }],
     ]);
   });
 
@@ -92,7 +92,7 @@ describe('ebs/mark', () => {
     const [first, second] = [{ run: 'first' }, { run: 'second', beside: 'first' }];
     const written = itemsOf(await plan('held', [volume('vol-0')], pvs, second)).map(({ changes }) => changes[0]?.after);
     const tags = { 'drctl/do-not-delete': 'prod/hold beside first' };
-    expect(written).toEqual([{ tags: { ...tags, 'drctl/held-for': 'shop/data-0' } }]);
+    expect(written).toEqual([{ tags: { ...tags, 'drctl/last-claim': 'shop/data-0' } }]);
     const volumes = [volume('vol-0', { tags }), volume('vol-1', { tags: { 'drctl/do-not-delete': 'prod/hold' } })];
     const released = async (who: Partial<Situation>) => {
       const planned = await plan('released', volumes, pvs, who);

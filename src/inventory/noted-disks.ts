@@ -1,21 +1,26 @@
 import { isDrctlError } from '../model/errors.ts';
-import { HELD_FOR_TAG, HOLD_TAG } from '../model/owner-tags.ts';
+import { LAST_CLAIM_TAG, HOLD_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudVolume } from '../ports/disks.ts';
 
 /**
  * The disks on which `ebs/mark` has noted a claim, as if they had been made for that claim. Without a cloud: none.
  * drctl may have seen a wrong claim on such a disk. So the note is a reason to stop, to take a snapshot or to offer the disk, and never to bind it.
  */
-export async function heldDisksIn(cloud: CloudReader): Promise<CloudVolume[]> {
-  const held = await cloud.volumes({ tagged: HELD_FOR_TAG }).catch((error: unknown) => {
+export async function notedDisksIn(cloud: CloudReader): Promise<CloudVolume[]> {
+  const noted = await cloud.volumes({ tagged: LAST_CLAIM_TAG }).catch((error: unknown) => {
     if (isDrctlError(error, 'NotConfigured')) return [];
     throw error;
   });
-  return held.flatMap((disk) => {
-    // anybody may write a tag, and this one comes to screens
-    const [, namespace, name] = /^([a-z\d-]+)\/([a-z\d.-]+)$/.exec(disk.tags[HELD_FOR_TAG] ?? '') ?? [];
-    return namespace === undefined || name === undefined ? [] : { ...disk, madeFor: { namespace, name } };
+  return noted.flatMap((disk) => {
+    const madeFor = notedClaimOf(disk);
+    return madeFor ? { ...disk, madeFor } : [];
   });
+}
+
+/** Anybody may write a tag, and this one comes to screens. So a value that is no name of a claim does not count. */
+export function notedClaimOf({ tags }: Pick<CloudVolume, 'tags'>): { namespace: string; name: string } | undefined {
+  const [, namespace, name] = /^([a-z\d-]+)\/([a-z\d.-]+)$/.exec(tags[LAST_CLAIM_TAG] ?? '') ?? [];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
 }
 
 /** Another cluster of the account may have a claim of the same name. Empty for a disk without the do-not-delete tag. */
