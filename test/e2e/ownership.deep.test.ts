@@ -61,8 +61,8 @@ test('after a takeover the first process writes nothing more', { timeout: 150_00
   const { child, ended } = await startUntil(place, [...RUN, '--yes'], 'retain: Keep every volume', {
     timeout: 140_000,
   });
-  const { run } = await statusOf(place);
   child.kill('SIGSTOP');
+  const { run } = await statusOf(place);
   const unreasoned = await place.run(['resume', run, '--yes', '--take-over', '--json']);
   expect([unreasoned.code, unreasoned.json()]).toMatchObject([2, { error: { code: 'ReasonMissing' } }]);
   const second = await place.run(['resume', run, '--yes', '--take-over', '--because', 'they are asleep', '--json']);
