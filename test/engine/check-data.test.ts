@@ -47,6 +47,22 @@ describe('a gate with checkData', () => {
     expect(await bench.resume({ prover: finding(), standing, script: () => 'nobody' })).toMatchObject({ exit: 'done' });
   });
 
+  it('looks again after a late yes, and asks again about what went wrong meanwhile', async () => {
+    const bench = new Bench(runbook);
+    const found: Finding[] = [];
+    const result = await bench.run({
+      prover: () => Promise.resolve([...found]),
+      script: async ({ step, text }) => {
+        if (text.startsWith('THE DATA IS IN DOUBT')) return 'no';
+        await bench.clock.sleep(60_000);
+        if (step === 'open') found.push(EMPTY);
+        return 'yes';
+      },
+    });
+    expect(result.because).toContain(EMPTY.text);
+    expect(bench.world.boxes.has('open')).toBe(false);
+  });
+
   it('takes a yes for no proof', async () => {
     const prover: Prover = () => Promise.resolve([EMPTY]);
     const bench = new Bench(runbook);

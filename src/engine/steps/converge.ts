@@ -17,6 +17,7 @@ import { sameEffect } from '../planning/cover.ts';
 import type { Instance } from '../planning/environment.ts';
 import { performItems } from '../performing/execute.ts';
 import { foreseenStep, harmlessOf, hasUnknown } from '../planning/foreseen.ts';
+import { watchForAnswers } from './late-answers.ts';
 import { passGate } from './pass-gate.ts';
 import { actionOf, isProtecting, lookAt, plannedStepOf, type Look } from '../planning/look.ts';
 import { sureOfCluster } from './reestablish.ts';
@@ -193,18 +194,6 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
 
 function assertBudget(planned: Pick<PlannedStep, 'items'>, { recorder, runbook }: RunContext): void {
   withinBudget(changesOf(planned), spentChanges(recorder.state), runbook.budget);
-}
-
-/** An answer by a flag takes less than this many milliseconds, and needs no second look. */
-const A_MOMENT_MS = 1000;
-
-/**
- * Tells later whether a person has taken time for an answer since now. If so, the step is planned again, because the cluster may
- * have changed. An open question of another step does not count, so it holds nothing up.
- */
-function watchForAnswers({ asker, recorder }: RunContext): () => boolean {
-  const [asked, answers] = [asker.askedFor, recorder.state.answers.length];
-  return () => recorder.state.answers.length > answers && asker.askedFor - asked >= A_MOMENT_MS;
 }
 
 /** A step that protects may find new objects after its approval. Returns the approved items that are ready: drctl does them before it asks about the new ones. */

@@ -34,3 +34,9 @@ export function withDoubts(ask: Ask, doubts: DataDoubts | undefined): Ask {
   const about = { about: ask.about, doubts: subjectsOf(doubts.findings) };
   return { ...ask, about, text: `${doubts.text}\n${ask.text}`, unforeseen: true };
 }
+
+/** Whether a yes to the doubts of `before` leaves one of `now` unanswered. */
+export function hasNewDoubt(now: DataDoubts | undefined, before: DataDoubts | undefined): boolean {
+  const known = new Set(subjectsOf(before?.findings ?? []));
+  return subjectsOf(now?.findings ?? []).some((one) => !known.has(one));
+}

@@ -8,7 +8,8 @@ import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { hasUnknown, unknownText } from '../planning/foreseen.ts';
 import type { Ask } from '../questions/question.ts';
-import { lookAtData, withDoubts } from './data-doubts.ts';
+import { hasNewDoubt, lookAtData, withDoubts } from './data-doubts.ts';
+import { watchForAnswers } from './late-answers.ts';
 import type { StepLoop } from './step-loop.ts';
 import { verdictOn } from './verdict.ts';
 
@@ -73,14 +74,20 @@ export async function askGate(
   approves: Covers = false,
 ): Promise<boolean> {
   const { asker, recorder, target } = context;
-  const doubts = gate.checkData ? await lookAtData(planned.id, context) : undefined;
   const isBegun = (recorder.state.steps[planned.id]?.changes.length ?? 0) > 0;
   const after = gate.at === 'after' || isBegun ? 'what was done stays' : 'nothing of it was done';
   const instead = planned.ifNo === undefined ? '' : `\n${withRunNamed(planned.ifNo, recorder.run)}`;
-  const whenNo = `"no" at ${planned.title}; ${after}${doubts ? `\n${doubts.text}` : ''}${instead}`;
-  for (const ask of questionsOf(gate, planned, target.name, approves))
-    if (!(await asker.agrees(withDoubts(ask, doubts), whenNo))) return false;
-  return true;
+  let doubts = gate.checkData ? await lookAtData(planned.id, context) : undefined;
+  for (;;) {
+    const isStale = watchForAnswers(context);
+    const whenNo = `"no" at ${planned.title}; ${after}${doubts ? `\n${doubts.text}` : ''}${instead}`;
+    for (const ask of questionsOf(gate, planned, target.name, approves))
+      if (!(await asker.agrees(withDoubts(ask, doubts), whenNo))) return false;
+    // the question may have been open for hours
+    const now = gate.checkData && isStale() ? await lookAtData(planned.id, context) : undefined;
+    if (!hasNewDoubt(now, doubts)) return true;
+    doubts = now;
+  }
 }
 
 /** In the order asked. Each is about exactly what the step would do. */
