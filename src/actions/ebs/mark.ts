@@ -8,8 +8,9 @@ import { isRestored } from '../../inventory/new-volumes.ts';
 import { notedClaimOf } from '../../inventory/noted-disks.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { currentTag } from '../../model/old-names.ts';
-import { LAST_CLAIM_TAG, HOLD_TAG } from '../../model/owner-tags.ts';
+import { HOLD_TAG, isHeldBy, LAST_CLAIM_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
+import type { Item } from '../../model/change.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
@@ -126,6 +127,14 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
       ? [goneText(gone, given.namespace), ...unreservedTexts(near, given.namespace), untaggedText(disks)]
       : []),
   );
+  const notes = isHold ? near.flatMap((disk) => newNoteItem(disk, given.namespace, situation) ?? []) : [];
+  if (off.length === 0 && notes.length > 0)
+    return {
+      effect: 'changes',
+      items: notes,
+      ...mind,
+      because: `the note on ${counted(notes.length, 'volume')} names another claim`,
+    };
   if (off.length === 0)
     return {
       effect: 'satisfied',
@@ -141,7 +150,7 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   const because = `${items.length} of ${count} volumes ${isHold ? 'lack' : 'still have'} the do-not-delete tag${left}${doubts}`;
   return {
     effect: 'changes',
-    items,
+    items: [...items, ...notes],
     because,
     ...mind,
     ...(waiting > 0 && { isPartial: true as const }),
@@ -207,13 +216,31 @@ function changeOf(disk: Disk, namespace: string, mark: string) {
     const remove = { [found[0]]: found[1], ...(noted !== undefined && { [LAST_CLAIM_TAG]: noted }) };
     return tagResource({ resource, remove, before: remove });
   }
-  // once somebody deletes its PersistentVolume, nothing else says whose data this is
-  const isUnsaid = disk.pv?.claim?.namespace === namespace && claimOf(disk) !== claimOf({ volume: disk.volume });
+  const note = noteOf(disk, namespace);
   const hasRoom = Object.keys(tags).filter((key) => !key.startsWith('aws:')).length + 2 <= MOST_TAGS;
-  const set = { [HOLD_TAG]: mark, ...(isUnsaid && hasRoom && { [LAST_CLAIM_TAG]: claimOf(disk) }) };
+  const set = { [HOLD_TAG]: mark, ...(note !== undefined && hasRoom && { [LAST_CLAIM_TAG]: note }) };
   return tagResource({
     resource,
     set,
     before: Object.fromEntries(Object.keys(set).map((key) => [key, tags[key] ?? null])),
   });
+}
+
+/** The claim on the disk, where its tags do not name that claim. Once somebody deletes the PersistentVolume, nothing else says whose data this is. */
+function noteOf(disk: Disk, namespace: string): string | undefined {
+  const [claim, tagged] = [disk.pv?.claim, claimIn(disk.volume)];
+  const isSaid = claim?.namespace === tagged?.namespace && claim?.name === tagged?.name;
+  return claim?.namespace === namespace && !isSaid ? claimOf(disk) : undefined;
+}
+
+/** The disk was given to another claim since this target noted one. A claim that came after the incident start may be a wrong one. */
+function newNoteItem(disk: Disk, namespace: string, { target, impactAt }: Situation): Item | undefined {
+  const { volume, pv } = disk;
+  const [old, claim] = [volume.tags[LAST_CLAIM_TAG], claimOf(disk)];
+  const isLate = Date.parse(pv?.phaseSince ?? '') >= Date.parse(impactAt ?? '');
+  if (pv?.phase !== 'Bound' || pv.claim?.namespace !== namespace || isLate) return undefined;
+  if (old === undefined || old === claim || !isHeldBy(target, volume.tags)) return undefined;
+  const resource = { kind: 'Volume' as const, id: volume.id };
+  const change = tagResource({ resource, set: { [LAST_CLAIM_TAG]: claim }, before: { [LAST_CLAIM_TAG]: old } });
+  return { key: volume.id, changes: [change], ready: 1, because: `claim ${claim} is on ${volume.id} now` };
 }

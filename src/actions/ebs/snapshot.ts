@@ -14,7 +14,7 @@ import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
-import { CLUSTER_TAG, isHeldBy, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
+import { CLUSTER_TAG, LAST_CLAIM_TAG, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -228,19 +228,21 @@ function changeOf(disk: Pick<Disk, 'volume' | 'pv'>, { snapshots }: Seen, situat
   return snapshotVolume({
     volumeId: id,
     description: `drctl ${address}`,
-    tags: { ...originOf(disk, situation), [STEP_TAG]: address, [CHANGE_TAG]: changeId },
+    tags: { ...originOf(disk), [STEP_TAG]: address, [CHANGE_TAG]: changeId },
   });
 }
 
 /** Once the volume is gone, nothing else says whose data it was. */
-function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>, { target }: Situation): Record<string, string> {
-  const last = pv?.claim ?? (isHeldBy(target, volume.tags) ? notedClaimOf(volume) : undefined);
-  const claim = claimIn(volume) ?? last;
-  const [tagged, bound] = [claim, last].map((one) => one && `${one.namespace}/${one.name}`);
+function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, string> {
+  const claim = claimIn(volume) ?? pv?.claim;
+  const noted = pv ? undefined : notedClaimOf(volume);
+  const [tagged, bound] = [claim, pv?.claim].map((one) => one && `${one.namespace}/${one.name}`);
   const [cluster, ...others] = volume.clusters;
   return {
     // the disk was moved by hand, or its claim is on a wrong disk: only a person can tell
     ...(bound !== undefined && bound !== tagged && { [BOUND_TAG]: bound }),
+    // the note may be out of date, so it stays a note: a snapshot with the tags of a claim is restored for it
+    ...(noted && { [LAST_CLAIM_TAG]: `${noted.namespace}/${noted.name}` }),
     ...(claim && { [OWNER_TAGS.namespace]: claim.namespace, [OWNER_TAGS.name]: claim.name }),
     ...(cluster !== undefined && others.length === 0 && { [CLUSTER_TAG]: cluster }),
     ...(cluster === undefined && sourceTagOf(volume)),

@@ -33,7 +33,19 @@ describe('a disk whose tags do not name its claim', () => {
   it('gets a snapshot once its PersistentVolume is gone', async () => {
     const planned = await planIn(ebsSnapshot, { namespace: 'shop' }, { volumes: [ec2Volume('vol-0', { tags: HELD })] });
     expect(changesIn(planned)).toMatchObject([{ kind: 'ec2/create-snapshot' }]);
-    expect(JSON.stringify(changesIn(planned))).toContain('pvc/name":"data-kafka-0"');
+    // with the tags of the claim, it would be restored although nobody has named it
+    expect(JSON.stringify(changesIn(planned))).not.toContain('pvc/name');
+    expect(JSON.stringify(changesIn(planned))).toContain('"drctl/last-claim":"shop/data-kafka-0"');
+  });
+
+  it('gets a new note when another claim is on it, unless that came after the incident start', async () => {
+    const objects = [pvObject({ claim: 'shop/media', phase: 'Bound', phaseSince: '2026-11-20T11:00:00Z' })];
+    const world = { objects, volumes: [ec2Volume('vol-0', { tags: HELD })] };
+    const at = (impactAt: string) => planIn(ebsMark, { namespace: 'shop', state: 'held' }, world, { impactAt });
+    expect(changesIn(await at('2026-11-20T12:00:00Z'))[0]?.after).toEqual({
+      tags: { 'drctl/last-claim': 'shop/media' },
+    });
+    expect(await at('2026-11-20T10:00:00Z')).toMatchObject({ effect: 'satisfied' });
   });
 
   it('keeps a deployer waiting that may deploy to any namespace', async () => {
