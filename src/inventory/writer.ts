@@ -1,17 +1,22 @@
 import { stopDeployerText } from './deployed.ts';
-import { listAt, textAt } from './fields.ts';
+import { fieldOf, listAt, textAt } from './fields.ts';
+import type { Change } from '../model/change.ts';
 import { isDrctlError } from '../model/errors.ts';
-import type { ObjectRef } from '../model/object-ref.ts';
+import { isJsonObject, type Json } from '../model/json.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 
 /** The names under which Argo CD and Flux write. */
 const DEPLOYERS: ReadonlySet<string> = new Set(['argocd-controller', 'kustomize-controller', 'helm-controller']);
 
 /**
- * Who acts against drctl on an object, as far as it tells: the controller that it belongs to, or whoever wrote it last
- * (kubernetes.io/docs/reference/using-api/server-side-apply, "Field management"). Undefined where it does not.
+ * Who acts against this Change, as far as its object tells: whoever has the field now, the controller that the object belongs to, or
+ * "somebody" with its last writer (kubernetes.io/docs/reference/using-api/server-side-apply, "Field management"). The API notes nobody
+ * for a field that was removed. Undefined where the object tells nothing.
  */
-export async function otherWriterOf(object: ObjectRef, world: Pick<ReadWorld, 'kube'>): Promise<string | undefined> {
+export async function otherWriterOf(
+  { object, after }: Pick<Change, 'object' | 'after'>,
+  world: Pick<ReadWorld, 'kube'>,
+): Promise<string | undefined> {
   const { endpoint, apiVersion, kind, name, namespace } = object;
   if (apiVersion === undefined || (endpoint !== 'cluster' && endpoint !== 'argocd')) return undefined;
   const live = await world
@@ -21,21 +26,38 @@ export async function otherWriterOf(object: ObjectRef, world: Pick<ReadWorld, 'k
       if (isDrctlError(error)) return undefined;
       throw error;
     });
-  const owner = live?.metadata.ownerReferences?.find(({ controller }) => controller === true);
-  if (owner) return `${owner.kind} ${owner.name}, to which it belongs: pause that, or its operator`;
   const writers = listAt(live, 'metadata', 'managedFields')
     // a controller reports on each change, and so always writes last
     .filter((one) => textAt(one, 'subresource') !== 'status')
-    .map((one) => ({ manager: textAt(one, 'manager') ?? '?', time: textAt(one, 'time') ?? '' }))
+    .map((one) => ({
+      manager: textAt(one, 'manager') ?? '?',
+      time: textAt(one, 'time') ?? '',
+      hasField: hasChanged(fieldOf(one, 'fieldsV1'), after, live),
+    }))
     .toSorted((a, b) => b.time.localeCompare(a.time));
   const own = writers.find(({ manager }) => manager.startsWith('drctl'));
+  const others = writers.filter(({ manager }) => !manager.startsWith('drctl'));
   // a program that wrote before drctl has not undone what it did
-  const last = writers.find(({ manager, time }) => !manager.startsWith('drctl') && time >= (own?.time ?? ''));
+  const last = others.find(({ hasField }) => hasField) ?? others.find(({ time }) => time >= (own?.time ?? ''));
+  const owner = live?.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  if (owner && !(last?.hasField && last.manager.startsWith('kubectl')))
+    return `${owner.kind} ${owner.name}, to which it belongs: pause that, or its operator`;
+  if (!last) return undefined;
   const isOfArgocd = ['Application', 'ApplicationSet'].includes(kind) || name.includes('applicationset-controller');
   const stop = (place: string): string =>
-    isOfArgocd && last?.manager.startsWith('argocd') ? STOP_ARGOCD : `${stopDeployerText(place)}. ${IF_STOPPING}`;
-  const advice = namespace !== undefined && DEPLOYERS.has(last?.manager ?? '') ? `. ${stop(namespace)}` : '';
-  return last && `${last.manager}, which wrote it last (${last.time})${advice}`;
+    isOfArgocd && last.manager.startsWith('argocd') ? STOP_ARGOCD : `${stopDeployerText(place)}. ${IF_STOPPING}`;
+  const advice = namespace !== undefined && DEPLOYERS.has(last.manager) ? stop(namespace) : '';
+  const time = last.time === '' ? '' : ` (${last.time})`;
+  return last.hasField
+    ? `${last.manager}, which wrote that field${time}${advice && `. ${advice}`}`
+    : `somebody. The last writer was ${last.manager}${time}${advice && `. If it was that one: ${advice}`}`;
+}
+
+/** Whether these `fieldsV1` have a field that is not as the Change wants it. Such a field belongs to whoever gave it its value. */
+function hasChanged(fields: unknown, wanted: Json | undefined, found: unknown): boolean {
+  if (fields === undefined) return false;
+  if (!isJsonObject(wanted)) return JSON.stringify(wanted) !== JSON.stringify(found ?? null);
+  return Object.entries(wanted).some(([key, one]) => hasChanged(fieldOf(fields, `f:${key}`), one, fieldOf(found, key)));
 }
 
 /** `protect-data` is this very freeze, so it cannot help. */

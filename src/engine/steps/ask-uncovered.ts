@@ -76,7 +76,7 @@ async function changedBackText(changes: readonly Change[], { instance, context }
   const again = changes.find((one) =>
     done.get(objectKeyOf(one.object))?.some(({ begun }) => sameEffect(begun.change, one)),
   );
-  const who = again && (await otherWriterOf(again.object, context.planning.world));
+  const who = again && (await otherWriterOf(again, context.planning.world));
   return again && who !== undefined ? `. ${labelOf(again.object)} was changed back by ${who}` : '';
 }
 

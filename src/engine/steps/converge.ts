@@ -244,7 +244,7 @@ async function changedBackText(items: readonly Item[], loop: StepLoop): Promise<
   const ready = items.flatMap(({ changes, ready }) => changes.slice(0, ready));
   const first = ready.find((one) => loop.hasWritten(one));
   if (!first) return undefined;
-  const who = await otherWriterOf(first.object, loop.context.planning.world);
+  const who = await otherWriterOf(first, loop.context.planning.world);
   const why = who === undefined ? 'somebody changes it back, or the API does not keep it' : `changed back by ${who}`;
   return `${labelOf(first.object)} was written, and reads as before: ${why}`;
 }

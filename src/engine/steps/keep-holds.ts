@@ -69,9 +69,9 @@ async function askWhatNow(planned: PlannedStep, instance: Instance, context: Run
   const since = isUndone
     ? 'then undone by drctl undo'
     : `has been changed since${planned.because === '' ? '' : ` (${planned.because})`}`;
-  const object = isUndone ? undefined : changesOf(planned)[0]?.object;
-  const who = object && (await otherWriterOf(object, context.planning.world));
-  const by = object && who !== undefined ? `. ${labelOf(object)} may have been changed by ${who}` : '';
+  const change = isUndone ? undefined : changesOf(planned)[0];
+  const who = change && (await otherWriterOf(change, context.planning.world));
+  const by = change && who !== undefined ? `. ${labelOf(change.object)} may have been changed by ${who}` : '';
   const answer = await context.asker.ask({
     kind: 'hold',
     planned,
