@@ -5,15 +5,12 @@ import { commandLine } from '../../model/quote.ts';
 import { sourcesOf } from '../../inventory/copies.ts';
 import { snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
-import { notedClaimOf } from '../../inventory/noted-disks.ts';
-import { claimIn } from '../../inventory/strays.ts';
-import { currentTag } from '../../model/old-names.ts';
-import { HOLD_TAG, isHeldBy, LAST_CLAIM_TAG } from '../../model/owner-tags.ts';
+import { HOLD_TAG, LAST_CLAIM_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
-import type { Item } from '../../model/change.ts';
-import type { ReadWorld } from '../../ports/read-world.ts';
+import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { tagResource } from '../../changes/index.ts';
 import { mindOf } from '../minds.ts';
+import { claimOf, newNotes, noteOf, tagOf } from './claim-note.ts';
 import {
   diskReads,
   disksToProtect,
@@ -43,17 +40,14 @@ interface Seen extends NamespaceDisks {
   readonly copied: readonly string[];
   /** Where the namespace has no volume any more: how many snapshots of its volumes are left. */
   readonly snapshots: number;
+  /** Milliseconds, by the clock of the target. */
+  readonly now: number;
 }
 
 /** On one disk, without those of AWS itself (EC2 user guide, "Tag restrictions"). */
 const MOST_TAGS = 50;
 
 const BESIDE = ' beside ';
-
-/** The tag as it is on the volume, also under the name that earlier versions gave it. */
-function tagOf({ tags }: Disk['volume']): readonly [key: string, value: string] | undefined {
-  return Object.entries(tags).find(([key]) => currentTag(key) === HOLD_TAG);
-}
 
 /**
  * Says on each EC2 volume that it must not be touched: a volume whose claim is gone looks unused to everybody who tidies up.
@@ -82,10 +76,11 @@ async function observe({ namespace, state }: Input, world: ReadWorld, situation:
     state === 'held' && !only && hasNoVolume(found)
       ? (await snapshotsOfNamespace(namespace, [], world, situation)).length
       : 0;
-  return { ...found, copied, snapshots, ...(only && { only }) };
+  return { ...found, copied, snapshots, now: targetTime(world), ...(only && { only }) };
 }
 
-function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: Seen, situation: Situation): Planned {
+function plan(given: Input, seen: Seen, situation: Situation): Planned {
+  const { disks, gone, drivers, only, copied, snapshots, now } = seen;
   if (snapshots > 0) return onlySnapshots(given.namespace, snapshots);
   const isHold = given.state === 'held';
   const doubts = isHold ? doubtsOf(disks, 'cluster unknown, not tagged') : '';
@@ -120,14 +115,13 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   const count = isHold
     ? near.filter(({ owner, volume }) => owner.is === 'target' && tagOf(volume)).length + off.length
     : near.filter(({ volume }) => !tagOf(volume)).length + off.length;
-  const kept = waiting === 1 ? '1 volume keeps' : `${waiting} volumes keep`;
+  const { items: notes, warning } = newNotes(isHold ? near : [], given.namespace, { ...situation, now });
   const mind = mindOf(
-    waiting === 0 ? undefined : `${kept} the do-not-delete tag: no claim is back on that data`,
+    isHold ? warning : keptText(tagged.filter((disk) => !isFree(disk))),
     ...(isHold
       ? [goneText(gone, given.namespace), ...unreservedTexts(near, given.namespace), untaggedText(disks)]
       : []),
   );
-  const notes = isHold ? near.flatMap((disk) => newNoteItem(disk, given.namespace, situation) ?? []) : [];
   if (off.length === 0 && notes.length > 0)
     return {
       effect: 'changes',
@@ -158,6 +152,17 @@ function plan(given: Input, { disks, gone, drivers, only, copied, snapshots }: S
   };
 }
 
+/** The claim may have been deleted on purpose. Then only a person can end the protection of its disk. */
+function keptText([first, ...more]: readonly Disk[]): string | undefined {
+  if (!first) return undefined;
+  const { id, tags } = first.volume;
+  const keys = Object.keys(tags).filter((key) => key === tagOf(first.volume)?.[0] || key === LAST_CLAIM_TAG);
+  const command = ['aws', 'ec2', 'delete-tags', '--resources', id, '--tags', ...keys.map((key) => `Key=${key}`)];
+  const kept = more.length === 0 ? '1 volume keeps' : `${more.length + 1} volumes keep`;
+  const others = more.length === 0 ? '' : `, and ${more.length} more that drctl volumes lists`;
+  return `${kept} the do-not-delete tag, because no claim is back on that data: ${id} of claim ${claimOf(first)}${others}. If nobody needs its data any more: ${commandLine(command)}`;
+}
+
 /** The title of the step may say that every volume gets the tag. */
 function untaggedText(disks: readonly Disk[]): string | undefined {
   const [first, ...more] = disks.flatMap(({ volume, owner }) =>
@@ -167,12 +172,6 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
   const names = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
   const each = more.length === 0 ? '' : 'Check each of them; drctl volumes lists them. ';
   return `NOT tagged, since nobody can tell its cluster: ${names}. ${each}If it is yours, and has no snapshot yet: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', first])}`;
-}
-
-/** Where no volume is bound to its claim, this one may be what it waits for. */
-function claimOf({ pv, volume }: Pick<Disk, 'pv' | 'volume'>): string {
-  const claim = pv?.claim ?? (tagOf(volume) && notedClaimOf(volume)) ?? claimIn(volume);
-  return claim ? `${claim.namespace}/${claim.name}` : volume.id;
 }
 
 /** `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. */
@@ -224,23 +223,4 @@ function changeOf(disk: Disk, namespace: string, mark: string) {
     set,
     before: Object.fromEntries(Object.keys(set).map((key) => [key, tags[key] ?? null])),
   });
-}
-
-/** The claim on the disk, where its tags do not name that claim. Once somebody deletes the PersistentVolume, nothing else says whose data this is. */
-function noteOf(disk: Disk, namespace: string): string | undefined {
-  const [claim, tagged] = [disk.pv?.claim, claimIn(disk.volume)];
-  const isSaid = claim?.namespace === tagged?.namespace && claim?.name === tagged?.name;
-  return claim?.namespace === namespace && !isSaid ? claimOf(disk) : undefined;
-}
-
-/** The disk was given to another claim since this target noted one. A claim that came after the incident start may be a wrong one. */
-function newNoteItem(disk: Disk, namespace: string, { target, impactAt }: Situation): Item | undefined {
-  const { volume, pv } = disk;
-  const [old, claim] = [volume.tags[LAST_CLAIM_TAG], claimOf(disk)];
-  const isLate = Date.parse(pv?.phaseSince ?? '') >= Date.parse(impactAt ?? '');
-  if (pv?.phase !== 'Bound' || pv.claim?.namespace !== namespace || isLate) return undefined;
-  if (old === undefined || old === claim || !isHeldBy(target, volume.tags)) return undefined;
-  const resource = { kind: 'Volume' as const, id: volume.id };
-  const change = tagResource({ resource, set: { [LAST_CLAIM_TAG]: claim }, before: { [LAST_CLAIM_TAG]: old } });
-  return { key: volume.id, changes: [change], ready: 1, because: `claim ${claim} is on ${volume.id} now` };
 }

@@ -46,5 +46,7 @@ export function newerText(
     ];
   return rivals
     .slice(0, 1)
-    .map(({ id, volumeId }) => `${volumeId} was also made for ${name}, and was not chosen. Its data is kept in ${id}`);
+    .map(
+      ({ id, volumeId }) => `${volumeId} may also have data of ${name}, and was not chosen. That data is kept in ${id}`,
+    );
 }

@@ -48,6 +48,20 @@ describe('a disk whose tags do not name its claim', () => {
     expect(await at('2026-11-20T10:00:00Z')).toMatchObject({ effect: 'satisfied' });
   });
 
+  it('keeps its note beside a recent claim where nobody gave the incident start, and says so', async () => {
+    const objects = [pvObject({ claim: 'shop/media', phase: 'Bound', phaseSince: '2026-11-20T11:00:00Z' })];
+    const world = { objects, volumes: [ec2Volume('vol-0', { tags: HELD })] };
+    const planned = await planIn(ebsMark, { namespace: 'shop', state: 'held' }, world);
+    expect(planned.effect).toBe('satisfied');
+    expect(planned.mind).toContain('Claim shop/media is on vol-0 now, but drctl saw claim shop/data-kafka-0 there');
+  });
+
+  it('is named, with a way out, when it keeps the tag at the end of a protection', async () => {
+    const { mind } = await mark({ volumes: [ec2Volume('vol-0', { tags: HELD })] }, 'released');
+    expect(mind).toContain('vol-0 of claim shop/data-kafka-0');
+    expect(mind).toContain('delete-tags --resources vol-0 --tags Key=drctl/do-not-delete Key=drctl/last-claim');
+  });
+
   it('keeps a deployer waiting that may deploy to any namespace', async () => {
     const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: HELD })] });
     expect(await waitingAnywhere(world, { target: 'prod-eu' })).toEqual([
