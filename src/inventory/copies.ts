@@ -1,3 +1,4 @@
+import { BOUND_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import { isMadeAfter } from './lately.ts';
 import { ownerOf } from './match.ts';
@@ -61,6 +62,8 @@ export function isOfOldVolume(
 export interface Source {
   /** Whose volume it was taken of, where its tags, or those of that volume, say so. The tags of the disk itself may have been typed by the person who made it. */
   readonly claim?: string;
+  /** The claim that was on that volume, where a snapshot of drctl's notes another one than the tags name. */
+  readonly usedBy?: string;
   /** RFC 3339: what was written later is not on the disk. */
   readonly taken: string;
   /** Those that its tags name. */
@@ -89,12 +92,15 @@ export async function sourcesOf(
   const sources = new Map(
     found.map((snapshot): [string, Source] => {
       const claim = ownerOf(snapshot) ?? owners.get(snapshot.volumeId);
+      // anybody may write a tag, and this one comes to screens
+      const usedBy = snapshot.tags[BOUND_TAG]?.replaceAll(/[^\w./-]/g, '_');
       return [
         snapshot.id,
         {
           taken: snapshot.startTime,
           clusters: snapshot.clusters,
           ...(claim !== undefined && { claim }),
+          ...(usedBy !== undefined && { usedBy }),
           ...(!snapshot.isCopied && { disk: snapshot.volumeId }),
         },
       ];

@@ -4,6 +4,7 @@ import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { HOUR, SECOND } from '../inventory/lately.ts';
 import { isProvisioned } from '../inventory/new-volumes.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
+import { OF_CLAIM } from '../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
@@ -103,7 +104,10 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       if (!pv) return [];
       if ((isBack && !at.foreign.has(disk.id)) || earlier.includes(diskOf(pv)))
         return had.filter((one) => ![diskOf(pv), at.sources.get(diskOf(pv))?.disk].includes(diskOf(one))).map(leftNote);
-      if (disk?.snapshotId !== undefined) return isYoung(disk.createTime, at) ? [] : oldCopyNote(name, disk, at);
+      if (disk?.snapshotId !== undefined)
+        return isYoung(disk.createTime, at)
+          ? borrowedNote(`${namespace}/${name}`, disk, at)
+          : oldCopyNote(name, disk, at);
       if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, diskOf(pv), at);
       const own =
         earlier.length === 0 ? 'its own data' : `the data of ${earlier.join(' or ')}, its volume ${untilText(had)}`;
@@ -124,6 +128,16 @@ function dumpedNote(claim: string, chosen: string, { dumped }: Indexed): string[
 /** The claim was on another disk for a while, and its pod may have written there. */
 function leftNote(one: VolumeBefore): string {
   return `; claim ${one.claim} was ${one.isBoundSince ? `on ${diskOf(one)} when this run began` : `also on ${diskOf(one)}`}: what it wrote there is not copied back`;
+}
+
+/** The snapshot may be of a copy on which a test ran. Its time then says nothing about the data of this claim. */
+function borrowedNote(claim: string, { id, snapshotId = '' }: CloudVolume, { sources, choices }: Indexed): string[] {
+  const source = sources.get(id);
+  const user = source?.usedBy ?? source?.claim ?? claim;
+  if (user === claim || choices[claim] === `${OF_CLAIM}${user}`) return [];
+  return [
+    `; a person has chosen ${snapshotId} for claim ${claim}, a snapshot of the disk of claim ${user}. If that was a copy, the data is older than the snapshot, and has what that claim wrote`,
+  ];
 }
 
 /** The claim may have been moved to this copy. Or it is left of a test of a backup, and has what that test wrote. */

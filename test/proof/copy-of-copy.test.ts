@@ -23,3 +23,16 @@ it.each([2, 3])('a disk that is %i copies away from an old snapshot has the data
 it.each([2, 3])('a disk that is %i copies away from a late snapshot may be empty', async (steps) => {
   expect(wrongIn(await lookAfter(steps, AFTER)).join()).toContain('after the disaster began');
 });
+
+it.each([
+  ['a note of drctl', { ...OWN_TAGS, 'drctl/bound-to': 'test/data-db-0' }],
+  ['its tags', { ...OWN_TAGS, 'kubernetes.io/created-for/pvc/namespace': 'test' }],
+])('a chosen snapshot may have older data where %s says that another claim used its disk', async (_, tags) => {
+  const volumes = [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-0', tags: OWN_TAGS })];
+  const snapshots = [ec2Snapshot('snap-0', 'vol-1', { startTime: '2026-11-20T03:00:00Z', tags })];
+  const findings = await look({ ...WELL, volumes, snapshots }, [], {
+    chosen: ['shop/data-db-0'],
+    choices: { 'shop/data-db-0': 'snap-0' },
+  });
+  expect(findings.flatMap(({ exchanged }) => exchanged ?? []).join()).toContain('the disk of claim test/data-db-0');
+});
