@@ -146,3 +146,12 @@ it('a run waits for a to-do only when no other step works', () => {
   expect(text).toMatch(/^RUNNING/);
   expect(text.match(/Wait for the quorum/g)).toHaveLength(1);
 });
+
+it('a doubt that a choice ends comes with the whole command, and leaves the volume to the person', () => {
+  const doubt = 'Claim shop/db-0 began empty on pv-1. If pv-1 is right: --choose shop/db-0=pv-1';
+  const text = lastScreen(
+    { type: 'step.ended', step: 'aside', end: 'done', because: '' },
+    { type: 'run.proved', findings: [{ state: 'unseen', text: doubt }] },
+  );
+  expect(text).toMatch(/\ndrctl resume \S+ --choose shop\/db-0=VOLUME\n/);
+});

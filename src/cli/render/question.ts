@@ -95,12 +95,12 @@ function headOf({ kind, number }: Question, { total }: QuestionLook): string {
 
 const THEN_LEADS: Partial<Record<Question['kind'], string>> = {
   trouble: 'Only once this step has ended, as a rule without',
-  choice: 'Once your choice is final, without',
+  choice: 'Once your choice is final, as a rule without',
 };
 
 function thenLead({ kind, card }: Question): string {
   if (card?.protects) return 'Protection may go on meanwhile. The rest waits for this step. As a rule without';
-  return THEN_LEADS[kind] ?? 'Unless you pause, without';
+  return THEN_LEADS[kind] ?? 'Unless you pause, as a rule without';
 }
 
 function answerLines(question: Question, { width, now, noMeans }: QuestionLook): string[] {
@@ -150,7 +150,7 @@ function doesTexts(card: Card | undefined): string[] {
 /** Titles that are named; the plan has them all. */
 const NAMED = 4;
 
-function thenTexts(titles: readonly string[] = [], lead = 'Without'): string[] {
+function thenTexts(titles: readonly string[] = [], lead = 'As a rule without'): string[] {
   if (titles.length === 0) return [];
   const more = titles.length - NAMED;
   const named = more > 1 ? [...titles.slice(0, NAMED), `${more} more steps`] : titles;

@@ -181,7 +181,8 @@ function whatIsLeft(state: RunState): [label: string, when: string, then: string
 }
 
 /** Each command stands alone, in the first column, under the sentence that says what it does. */
-function nextLines({ run, outcome, exit, state, waitingFor }: RunResult, width: number): string[] {
+function nextLines(result: RunResult, width: number): string[] {
+  const { run, outcome, exit, state, waitingFor } = result;
   const { opened } = state;
   const name = shortRun(run);
   const [lost] = Object.values(state.steps).flatMap((step) => lostChanges(step));
@@ -202,7 +203,7 @@ function nextLines({ run, outcome, exit, state, waitingFor }: RunResult, width: 
     next.push(['Answer it on a terminal:', drctlCommand('undo', name, undone)]);
   if (exit === 'driven') next.push(['Watch it:', `drctl status ${name} --watch`]);
   else if (!isOver(state)) {
-    next.push([
+    next.push(...choiceCommand(result), [
       isUnproven(state) ? 'Look again (nothing that is done is repeated):' : 'Continue:',
       `drctl resume ${name}`,
     ]);
@@ -217,4 +218,14 @@ function nextLines({ run, outcome, exit, state, waitingFor }: RunResult, width: 
     next.push(['See what is still switched off, and how to switch it on:', `drctl status ${name}`]);
   next.push(['Report:', `drctl report ${name}`]);
   return ['', ...next.flatMap(([what, command]) => [what, ...commandWrapped(command, width, '')])];
+}
+
+/** A doubt names only the flag. The volume is left open here: the one that the doubt offers may be the empty one. */
+function choiceCommand({ run, state, because }: RunResult): [string, string][] {
+  const doubts = isUnproven(state) ? (state.proof?.findings ?? []).map(({ text }) => text).join(' ') : because;
+  const [, claim] = /: --choose ([\w.-]+\/[\w.-]+)=/.exec(doubts) ?? [];
+  if (claim === undefined || doubts.includes('drctl resume')) return [];
+  return [
+    ['Say which volume is right, with its name for VOLUME:', `drctl resume ${shortRun(run)} --choose ${claim}=VOLUME`],
+  ];
 }
