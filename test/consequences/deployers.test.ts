@@ -80,6 +80,9 @@ test('an ApplicationSet that is made writes the Applications over that bear its 
 
 test.each<[string, JsonObject, JsonObject, JsonObject]>([
   ['v1 ConfigMap argocd/argocd-cm', { data: { 'resource.exclusions': 'all' } }, { data: { 'resource.exclusions': null } }, { data: { url: 'new' } }], // prettier-ignore
+  ['v1 ConfigMap argocd/argocd-cm', { data: { 'helm.enable': 'true' } }, { data: { 'helm.enable': 'false' } }, { data: { 'ui.bannercontent': 'DR' } }], // prettier-ignore
+  ['v1 ConfigMap argocd/argocd-cmd-params-cm', { data: {} }, { data: { 'reposerver.enable.git.submodule': 'false' } }, { data: { 'controller.log.level': 'debug' } }], // prettier-ignore
+  ['v1 ConfigMap argocd/render', { data: { 'plugin.yaml': 'generate: a' } }, { data: { 'plugin.yaml': 'generate: b' } }, { metadata: { labels: { a: 'b' } } }], // prettier-ignore
   ['apiextensions.k8s.io/v1 CustomResourceDefinition applications.argoproj.io', { spec: { versions: [1] } }, { spec: { versions: [2] } }, { metadata: { labels: { a: 'b' } } }], // prettier-ignore
   ['apps/v1 StatefulSet argocd/controller', { spec: { template: { spec: { image: 'argocd:3' } } } }, { spec: { template: { spec: { image: 'argocd:2' } } } }, { spec: { replicas: 2 } }], // prettier-ignore
 ])('a deployer may treat what it deployed otherwise after a change to %s', (what, fields, change, harmless) => {
@@ -287,4 +290,14 @@ describe('what an Application has on another cluster', () => {
       'PersistentVolumeClaim shop/uploads of another cluster: lost, maybe',
     );
   });
+});
+
+test.each<[JsonObject, string[]]>([
+  [{ managedNamespaceMetadata: null }, UNKNOWN],
+  [{ syncOptions: ['ServerSideApply=true'] }, UNKNOWN],
+  [{ automated: { selfHeal: true } }, []],
+  [{ retry: { limit: 3 } }, []],
+])('"Synced" counts only for the settings of which it was said: %j', (syncPolicy, expected) => {
+  const synced = application({ spec: { syncPolicy: { ...prune, managedNamespaceMetadata: { labels: { a: 'b' } } } } });
+  expect(after([synced, ...deployed()], patching(synced, { spec: { syncPolicy } }))).toEqual(expected);
 });

@@ -222,7 +222,9 @@ function harmlessText(steps: readonly PlannedStep[], stopsNothing: boolean): str
   const syncs = steps.some((step) => changesOf(step).some(letsSync));
   const now = syncs ? 'What a sync deletes depends on Git. drctl itself deletes nothing' : own;
   if (steps.some(({ effect }) => effect === 'blocked')) return `${now}, apart from what is blocked`;
-  return mayDelete ? `${now}, as far as it can be planned now. Later steps may, and ask first` : now;
+  if (mayDelete) return `${now}, as far as it can be planned now. Later steps may, and ask first`;
+  // a program that no rule knows may act on any change
+  return syncs ? now : `${now}, as far as drctl can foresee`;
 }
 
 const GATES = {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES, UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
@@ -106,7 +107,22 @@ export function isAtRest(was: Thing, is: Thing, view: ClusterView): boolean {
   const isSynced =
     textAt(is.object, 'status', 'sync', 'status') === 'Synced' &&
     listAt(is.object, 'status', 'resources').every((one) => textAt(one, 'status') !== 'OutOfSync');
-  return isSynced && fieldOf(is.object, 'operation') === undefined && isComparedOfLate(was, is, view);
+  const isIdle = isSynced && fieldOf(is.object, 'operation') === undefined;
+  return isIdle && isDeepStrictEqual(comparedOf(was), comparedOf(is)) && isComparedOfLate(was, is, view);
+}
+
+/**
+ * "Synced" was said of these settings. Only those that say when a sync begins are left out: any other may change what is compared. Without
+ * `managedNamespaceMetadata`, for example, a tracked namespace is no longer wanted, and is pruned (argo-cd#16995).
+ */
+function comparedOf({ object }: Thing): unknown {
+  const without = (fields: unknown, names: readonly string[]): [string, unknown][] =>
+    Object.entries(isJsonObject(fields) ? fields : {}).filter(([name]) => !names.includes(name));
+  return [
+    Object.fromEntries(without(object['spec'], ['syncPolicy', 'info', 'revisionHistoryLimit', 'ignoreDifferences'])),
+    Object.fromEntries(without(fieldOf(object, 'spec', 'syncPolicy'), ['automated', 'retry'])),
+    object.metadata.annotations?.['argocd.argoproj.io/compare-options'],
+  ];
 }
 
 function same(a: unknown, b: unknown): boolean {

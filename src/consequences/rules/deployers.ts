@@ -45,7 +45,7 @@ export const deployers: ConsequenceRule = {
       (group === ARGO && APPLICATIONS.has(object.kind)) ||
       (group === FLUX_OPERATOR && object.kind === 'FluxInstance') ||
       mayBeWaitedFor(group, object.kind) ||
-      (object.kind === 'ConfigMap' && before !== null && SETTINGS.test(object.name)) ||
+      (object.kind === 'ConfigMap' && before !== null && (SETTINGS.test(object.name) || isPlugin(after))) ||
       (object.kind === 'CustomResourceDefinition' && before !== null) ||
       (PROGRAMS.has(object.kind) && before !== null && fieldOf(after, 'spec') !== undefined) ||
       (group === 'velero.io' && object.kind === 'Restore')
@@ -199,7 +199,15 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (PROGRAMS.has(kind))
     // one that is made has no Application yet that it would treat otherwise
     return was && groupsOf(fieldOf(is.object, 'spec', 'template')).some(isOfDeployerGroup) ? deployedData(view) : [];
-  return isOfDeployer(metadata.name) || SETTINGS.test(metadata.name) ? deployedData(view) : [];
+  const isSetting =
+    SETTINGS.test(metadata.name) ||
+    (kind === 'ConfigMap' && was !== undefined && [was, is].some((one) => isPlugin(one.object)));
+  return isOfDeployer(metadata.name) || isSetting ? deployedData(view) : [];
+}
+
+/** A ConfigMap with a plugin that renders the manifests of Argo CD (argo-cd docs: config-management-plugins). */
+function isPlugin(object: unknown): boolean {
+  return /"plugin\.yaml":|ConfigManagementPlugin/.test(JSON.stringify(fieldOf(object, 'data') ?? ''));
 }
 
 /** Which deployers a backup has, and where they write, is not known here. */
@@ -310,12 +318,16 @@ const HARMLESS = new Set([
   ...['name', 'namespace', 'uid', 'resourceVersion', 'generation', 'managedFields', 'creationTimestamp'],
 ]);
 
+/** Settings of Argo CD for people and logs. Each other one may change what it renders or compares, such as `helm.enable`. */
+const HARMLESS_SETTING =
+  /^(?:url|additionalUrls|passwordPattern|(?:accounts|admin|dex|dexserver|exec|extension|ga|help|notificationscontroller|oidc|otlp|server|statusbadge|ui|users)\..*)$|\.log\.(?:level|format)$/;
+
 /** What decides over deletions, without what is known to be harmless. */
 function tellingOf({ object }: Thing): unknown {
   const { kind } = object;
   if (kind === 'ConfigMap')
     return Object.entries(fieldOf(object, 'data') ?? {})
-      .filter(([key]) => /^resource\.|^controller\./.test(key))
+      .filter(([key]) => !HARMLESS_SETTING.test(key))
       .toSorted(byKey);
   if (PROGRAMS.has(kind)) return fieldOf(object, 'spec', 'template', 'spec');
   // `automated: {}` says a lot, although it is empty
@@ -341,7 +353,7 @@ function saidIn(value: Json | undefined): Json | undefined {
   if (!isJsonObject(value)) return value ?? undefined;
   const entries = Object.entries(value).flatMap(([key, one]): [string, Json][] => {
     // what it deploys and where counts as it is written: values of a chart may have any key
-    if (PLACE.includes(key)) return [[key, one]];
+    if (PLACE.includes(key) || key === 'managedNamespaceMetadata') return [[key, one]];
     // that deployed objects are kept takes no data along
     const said = HARMLESS.has(key) || (key === 'preserveResourcesOnDeletion' && one === true) ? undefined : saidIn(one);
     return said === undefined ? [] : [[key, said]];

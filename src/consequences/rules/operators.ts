@@ -9,6 +9,7 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, Reaction } from '../rule.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
 import { lostLabels } from './safeguards.ts';
+import { mayReachOperator, operatedAfter } from './operated.ts';
 import { mayWriteOver, reservedFor } from './overwrites.ts';
 import { mayDropCopies } from './retention.ts';
 import { setsWith } from './stateful-set-claims.ts';
@@ -21,15 +22,15 @@ export const operators: ConsequenceRule = {
   name: 'operators',
   controller: 'the operator of the custom resource',
   foresees: 'nobody can tell what an operator does to its volumes and backups when its resource is written or deleted',
-  concerns: ({ object, before, after }) =>
-    isCustom(object.apiVersion ?? '', object.kind) ||
-    wordsIn(after).length > 0 ||
-    (before !== null && labelsIn(after).length > 0),
-  react({ was, is }, view) {
+  concerns: (change) =>
+    isCustom(change.object.apiVersion ?? '', change.object.kind) ||
+    wordsIn(change.after).length > 0 ||
+    (change.before !== null && labelsIn(change.after).length > 0) ||
+    mayReachOperator(change),
+  react({ was, is, follows }, view) {
     const thing = is ?? was;
     if (!thing) return [];
-    if (!isCustom(thing.object.apiVersion, thing.object.kind))
-      return was && is ? [...toldByWord(was, is, view), ...toldByLabel(was, is, view)] : [];
+    if (!isCustom(thing.object.apiVersion, thing.object.kind)) return was && !follows ? byOtherKind(was, is, view) : [];
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
     if (textAt(thing.object, 'spec', 'deletionPolicy') === 'Delete' && !is)
@@ -58,12 +59,14 @@ export const operators: ConsequenceRule = {
     if (volumes.length + named.length > 0)
       return asked(
         [...volumes, ...named],
-        (names) => `the operator of ${name} may have ${names}: what it does to them is not known here`,
+        (names) =>
+          `the operator of ${name} may have ${names}: what it does to them is not known here${is ? '' : INSIDE}`,
       );
-    if ((!was && !isOrder) || HARMLESS.test(groupOf(thing.object.apiVersion))) return [];
+    if ((!was && !isOrder && !isOfChart(thing)) || HARMLESS.test(groupOf(thing.object.apiVersion))) return [];
     // what its spec no longer names may go
     const near = [...new Set([was, is].flatMap((one) => (one ? claimsNear(one, view) : [])))].filter(
-      (one) => dataOf(one, view) === 'lost' && !isOfSibling(thing, one, view),
+      (one) =>
+        dataOf(one, view) === 'lost' && !isOfSibling(thing, one, view) && (was ?? (isOrder || isOfRelease(thing, one))),
     );
     return asked(
       near,
@@ -73,6 +76,18 @@ export const operators: ConsequenceRule = {
     );
   },
 };
+
+/** A topic or a database lies inside a disk. */
+const INSIDE =
+  '. It may also delete the data that this object stands for, such as a topic. Policy Retain does not keep that';
+
+function byOtherKind(was: Thing, is: Thing | undefined, view: ClusterView): Reaction[] {
+  const operated = operatedAfter({ was, ...(is && { is }) }, view, (owner) => volumesOf(owner, view));
+  return [
+    ...(is ? [...toldByWord(was, is, view), ...toldByLabel(was, is, view)] : []),
+    ...operated.flatMap(({ claims, why }) => asked(claims, why)),
+  ];
+}
 
 /** The claims, volumes and copies that the operator of a custom resource has for it. */
 export function volumesOf(resource: Thing, view: ClusterView): Thing[] {
@@ -193,11 +208,23 @@ function isOnlyPaused(was: Thing, is: Thing): boolean {
 /** A resource that names a repository or a chart deploys what is in there, wherever that says. */
 const DEPLOYS = /"(?:repo|repoURL|repository|git|chart)":/;
 
+/** It installs a chart or gives it values, and may name neither chart nor namespace, as the HelmChartConfig of k3s does. */
+function isOfChart({ object }: Thing): boolean {
+  return /Helm|Chart|^Release$/.test(object.kind);
+}
+
+/** A new object of that kind takes over the release of its name, or of the name that it says. */
+function isOfRelease({ object }: Thing, claim: Thing): boolean {
+  const { annotations = {}, labels = {} } = claim.object.metadata;
+  const release = annotations['meta.helm.sh/release-name'] ?? labels['app.kubernetes.io/instance'];
+  return release !== undefined && [object.metadata.name, textAt(object, 'spec', 'releaseName')].includes(release);
+}
+
 /** In its namespace and in those that its spec names; of one that deploys, or has no namespace, everywhere. */
 function claimsNear({ endpoint, object }: Thing, view: ClusterView): Thing[] {
   const { namespace } = object.metadata;
   const spec = JSON.stringify(fieldOf(object, 'spec') ?? '');
-  const isAnywhere = namespace === undefined || DEPLOYS.test(spec);
+  const isAnywhere = namespace === undefined || DEPLOYS.test(spec) || isOfChart({ endpoint, object });
   const isNear = (place = ''): boolean => isAnywhere || place === namespace || spec.includes(JSON.stringify(place));
   return view
     .ofKind('', 'PersistentVolumeClaim')

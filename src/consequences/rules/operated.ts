@@ -1,0 +1,128 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isCustom, KNOWN } from '../../inventory/custom-kinds.ts';
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import type { Change } from '../../model/change.ts';
+import { isJsonObject } from '../../model/json.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { dataOf } from '../data.ts';
+import { isData, nameOf, type Thing } from '../thing.ts';
+import { RUNNERS, templateOf } from './started.ts';
+import { membersOf, setsWith } from './stateful-set-claims.ts';
+
+/** Claims that a change puts into the hands of a program, and why: a sentence about the names of these claims. */
+export interface Operated {
+  readonly claims: readonly Thing[];
+  readonly why: (names: string) => string;
+}
+
+const SETTINGS = new Set(['ConfigMap', 'Secret']);
+
+/** Whether `operatedAfter` may say anything of it. */
+export function mayReachOperator({ object: { kind }, before, after }: Change): boolean {
+  if (before === null || kind.startsWith('PersistentVolume')) return false;
+  const labels = Object.keys(fieldOf(after, 'metadata', 'labels') ?? {});
+  if (labels.some((key) => !OWN_MARK.test(key))) return true;
+  return (RUNNERS.has(kind) || SETTINGS.has(kind)) && (fieldOf(after, 'spec') ?? fieldOf(after, 'data')) !== undefined;
+}
+
+const OWN_MARK = /^(?:[a-z]+\.)?drctl\//;
+
+/**
+ * A program that keeps claims acts on more than its custom resource: on the objects that it has made, on those that it has made a claim
+ * for, and by its own version and settings. Only claims whose disks would go with them count. `volumesOf` finds those of a custom resource.
+ */
+export function operatedAfter(
+  { was, is }: { readonly was: Thing; readonly is?: Thing },
+  view: ClusterView,
+  volumesOf: (resource: Thing) => readonly Thing[],
+): Operated[] {
+  if (isData(was)) return [];
+  const [isOther, isRelabelled] = [hasOtherContent(was, is), !isDeepStrictEqual(labelsOf(was), labelsOf(is ?? was))];
+  if (is && !isOther && !isRelabelled) return [];
+  const unkept = (claims: readonly Thing[]): Thing[] =>
+    claims.filter((one) => one.endpoint === was.endpoint && dataOf(one, view) === 'lost');
+  const claims = view.ofKind('', 'PersistentVolumeClaim');
+  const name = nameOf(was);
+  const inside = is && isRelabelled && was.object.kind === 'Namespace' ? claimsIn(was, claims) : [];
+  return [
+    {
+      claims: unkept([
+        ...claims.filter((one) => isMadeFor(was, one)),
+        ...inside.filter((one) => hasProgram(one, view)),
+      ]),
+      why: (names) => `a program may have made ${names} for ${name} as it is now, and may delete it after this`,
+    },
+    ...(isOther ? customOwnersOf(was) : []).map((owner): Operated => ({
+      claims: unkept(volumesOf(owner)),
+      why: (names) => `${name} belongs to ${nameOf(owner)}. What its operator then does to ${names} is not known here`,
+    })),
+    {
+      claims: is && isOtherOperator(was, is) ? unkept(claims).filter((one) => hasProgram(one, view)) : [],
+      why: (names) =>
+        `${name} may be the operator of ${names}, or its settings. What that does afterwards is not known here`,
+    },
+  ];
+}
+
+/** More members of the same kind take nothing away. */
+function hasOtherContent(was: Thing, is: Thing | undefined): boolean {
+  if (!is) return false;
+  const [before, after] = [was, is].map(({ object: { spec, data } }) => [
+    { ...(isJsonObject(spec) && spec), replicas: null },
+    data,
+  ]);
+  return membersOf(is) < membersOf(was) || !isDeepStrictEqual(before, after);
+}
+
+function labelsOf({ object }: Thing): Record<string, string> {
+  return Object.fromEntries(Object.entries(object.metadata.labels ?? {}).filter(([key]) => !OWN_MARK.test(key)));
+}
+
+function claimsIn(namespace: Thing, claims: readonly Thing[]): Thing[] {
+  return claims.filter(({ object }) => object.metadata.namespace === namespace.object.metadata.name);
+}
+
+/** Kyverno writes the uid of the object that has set its rule off on what it generates (kyverno.io/docs/policy-types/cluster-policy/generate). */
+function isMadeFor({ object: { metadata } }: Thing, claim: Thing): boolean {
+  return metadata.uid !== undefined && Object.values(claim.object.metadata.labels ?? {}).includes(metadata.uid);
+}
+
+/** As the reference names them: drctl does not read the owner of a set that leaves its claims behind. */
+function customOwnersOf({ endpoint, object }: Thing): Thing[] {
+  const { namespace, ownerReferences = [] } = object.metadata;
+  return ownerReferences
+    .filter(({ apiVersion, kind }) => isCustom(apiVersion, kind))
+    .map(({ apiVersion, kind, name, uid }) => ({
+      endpoint,
+      object: { apiVersion, kind, metadata: { name, uid, ...(namespace !== undefined && { namespace }) } },
+    }));
+}
+
+/** Labels of Kubernetes, of drctl, and of the deployers that other rules judge. */
+const KNOWN_DOMAIN = /(?:^|\.)(?:kubernetes\.io|argoproj\.io|helm\.sh|drctl)$/;
+
+/** Its owner, the owner of its set, or one of its labels shows a program that no rule knows. Zalando's operator says only `spilo`. */
+function hasProgram(claim: Thing, view: ClusterView): boolean {
+  if ([claim, ...setsWith(claim, view)].some((one) => customOwnersOf(one).length > 0)) return true;
+  return Object.entries(claim.object.metadata.labels ?? {}).some(([key, value]) => {
+    const [domain = '', name] = key.split('/');
+    const isForeign = name !== undefined && !KNOWN.test(domain) && !KNOWN_DOMAIN.test(domain);
+    return isForeign || /operator|^spilo$/.test(value);
+  });
+}
+
+/** By the usual names; Kubebuilder calls each one `controller-manager`. */
+const OPERATOR = /operator|controller-manager|cloudnative-pg|kyverno/;
+
+/** An operator gets another image, option or setting. Strimzi 0.30 deleted the StatefulSets of 0.29, and Argo CD pruned their claims (argo-cd#10974). */
+function isOtherOperator(was: Thing, is: Thing): boolean {
+  const { kind, metadata } = was.object;
+  if (SETTINGS.has(kind)) return OPERATOR.test(metadata.name) && hasOtherContent(was, is);
+  const [before = [], after = []] = [was, is].map(({ object }) =>
+    listAt(templateOf(kind, object), 'spec', 'containers').map((one) => PROGRAM.map((field) => fieldOf(one, field))),
+  );
+  const images = listAt(templateOf(kind, is.object), 'spec', 'containers').map((one) => textAt(one, 'image') ?? '');
+  return RUNNERS.has(kind) && !isDeepStrictEqual(before, after) && OPERATOR.test([metadata.name, ...images].join(' '));
+}
+
+const PROGRAM = ['image', 'command', 'args', 'env', 'envFrom'];
