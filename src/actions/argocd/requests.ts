@@ -1,4 +1,6 @@
+import { SECOND } from '../../inventory/lately.ts';
 import type { Situation } from '../../model/action.ts';
+import { holdMarksIn } from '../../model/hold-mark.ts';
 import type { ApplicationFacts } from './survey.ts';
 
 /** How often this step has asked Argo CD to compare an Application. */
@@ -21,4 +23,13 @@ const YOUNG_MS = 30_000;
 export function isFresh({ refreshing, comparedAt }: ApplicationFacts, requests: number, now: number): boolean {
   if (requests !== 1) return requests > 1;
   return refreshing || comparedAt === undefined || now - comparedAt < YOUNG_MS;
+}
+
+/** Argo CD takes a request off when it has compared. If its last comparison is older than the freeze all the same, somebody else took it off. */
+export function isComparedSinceFreeze({ comparedAt, annotations }: ApplicationFacts, now: number): boolean {
+  // a time that has not come yet was written by a clock that is fast
+  const times = Object.values(holdMarksIn(annotations))
+    .map(({ at = '' }) => Date.parse(at))
+    .filter((at) => at <= now);
+  return comparedAt === undefined || times.length === 0 || comparedAt + SECOND >= Math.min(...times);
 }

@@ -5,7 +5,7 @@ import { applicationRef, controllerRef, giveAutomationBack, lookAgain, startSets
 import { staleNoteItem } from './circle.ts';
 import type { ControllerFacts } from './controllers.ts';
 import { noteOf } from './note.ts';
-import { isFresh, requestsOf } from './requests.ts';
+import { isComparedSinceFreeze, isFresh, requestsOf } from './requests.ts';
 import { type ApplicationFacts, type ArgoSurvey, REFRESH, SKIP_RECONCILE } from './survey.ts';
 import { isOursAlone, type Reason, standstillOf } from './unfreeze-reasons.ts';
 
@@ -30,7 +30,9 @@ export function itemsOf(
   );
   const standstill = (one: ApplicationFacts): Reason | undefined => standstills.get(one.name);
   const isCompared = (one: ApplicationFacts): boolean =>
-    !standstill(one) && (!one.isRead || (isFresh(one, requests(one), now) && !one.refreshing && one.comparedNow));
+    !standstill(one) &&
+    (!one.isRead ||
+      (isFresh(one, requests(one), now) && !one.refreshing && one.comparedNow && isComparedSinceFreeze(one, now)));
   // one that is above a healer cannot go first: it is enough that nothing speaks against it
   const ofSets = applications.filter(
     (one) => one.set !== undefined && isOursAlone(one) && !(healers.has(one.name) && isCompared(one)),
@@ -49,7 +51,7 @@ export function itemsOf(
     const woken = healers.has(one.name) ? ofSets.filter((other) => other !== one) : [];
     const own = standstill(one);
     const isAsked = isFresh(one, requests(one), now);
-    const item = applicationItem(one, own?.because, waitText(below, woken[0]), { ...survey, isAsked }, situation);
+    const item = applicationItem(one, own?.because, waitText(below, woken[0]), { ...survey, isAsked, now }, situation);
     const reason =
       own ??
       [below ?? [], woken]
@@ -87,7 +89,7 @@ function applicationItem(
   one: ApplicationFacts,
   standstill: string | undefined,
   forOthers: string | undefined,
-  { isControllerStopped, isAsked }: ArgoSurvey & { readonly isAsked: boolean },
+  { isControllerStopped, isAsked, now }: ArgoSurvey & { readonly isAsked: boolean; readonly now: number },
   situation: Situation,
 ): Item {
   const { endpoint, address } = situation;
@@ -106,6 +108,10 @@ function applicationItem(
     return wait(`waits for Argo CD to have compared${skipped}`);
   }
   if (!one.comparedNow) return wait('waits for Argo CD to compare with the source that it has now');
+  if (!isComparedSinceFreeze(one, now))
+    return wait(
+      'waits for Argo CD to compare: its last comparison is older than the freeze. See whether its controller works',
+    );
   if (forOthers !== undefined) return wait(forOthers);
   return { key, changes, ready: 1, because: `compared afresh: ${one.sync}` };
 }

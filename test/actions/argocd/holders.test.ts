@@ -236,6 +236,17 @@ describe('a comparison that Argo CD began some time ago', () => {
     expect(hub.acting).toEqual([]);
   });
 
+  it.each([
+    ['2026-11-20T11:58:00.000Z', []],
+    ['2026-11-20T11:56:00.000Z', ['shop']],
+  ])('counts only if it is newer than the freeze, whoever takes the request off: frozen at %s', async (at, acting) => {
+    const hub = layOut('2026-11-20T11:57:00Z');
+    hub.writesAt = at;
+    await hub.carryOut('freeze', ALL, shop);
+    await hub.carryOut('unfreeze', ALL, shop);
+    expect(hub.acting).toEqual(acting);
+  });
+
   it('is believed the second time where comparisons take minutes', async () => {
     const hub = layOut('2026-11-20T11:57:00Z');
     await hub.carryOut('freeze', ALL, shop);

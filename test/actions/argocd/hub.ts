@@ -70,6 +70,8 @@ export function of(target: string, more: Partial<Situation> = {}, hasArgocd = fa
 /** One Argo CD, as objects: what a step plans is written to them as the API server would, and Argo CD has looked at once. */
 export class Hub {
   objects: KubeObject[];
+  /** The time in the marks that are written from now on. */
+  writesAt = '2026-12-17T18:00:00.000Z';
   #justDone: Change[] = [];
 
   constructor(...objects: KubeObject[]) {
@@ -98,7 +100,7 @@ export class Hub {
     this.#justDone.push(change);
     this.objects = this.objects.map((one) => {
       if (one.kind !== object.kind || one.metadata.name !== object.name) return one;
-      const patch = withRunInMarks(body['patch'] ?? null, { by: 'x', run, at: '2026-12-17T18:00:00.000Z' });
+      const patch = withRunInMarks(body['patch'] ?? null, { by: 'x', run, at: this.writesAt });
       const written = body['type'] === 'json' ? patched(one, patch) : merged(one as unknown as Json, patch);
       return merged(written, {
         metadata: { annotations: { 'argocd.argoproj.io/refresh': null } },
