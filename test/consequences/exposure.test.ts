@@ -125,3 +125,24 @@ describe('a new role, and a binding that was there before', () => {
     expect(after([old], role('Role shop/reader'))).toEqual([]);
   });
 });
+
+test.each<[string, KubeObject]>([
+  [
+    'a role for each user of Argo CD',
+    { ...make('v1 ConfigMap argocd/argocd-rbac-cm'), data: { 'policy.default': 'role:admin' } },
+  ],
+  [
+    'an Argo CD without a login',
+    { ...make('v1 ConfigMap argocd/argocd-cm'), data: { 'users.anonymous.enabled': 'true' } },
+  ],
+  [
+    'the role of a controller of Kubernetes',
+    {
+      ...make('rbac.authorization.k8s.io/v1 ClusterRoleBinding tidy'),
+      roleRef: { name: 'system:controller:generic-garbage-collector' },
+      subjects: [{ name: 'system:serviceaccounts:ci' }],
+    },
+  ],
+])('%s lets somebody in', (_, object) => {
+  expect(after([], applying(object, true)).join()).toContain('exposes');
+});
