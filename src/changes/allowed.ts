@@ -122,7 +122,27 @@ function patchLoss(change: Change): DrctlError | undefined {
   if (!writes) return malformed(change, 'what its patch writes cannot be told');
   const ordered = writes.some(({ path }) => path[0] !== 'metadata') ? lossByCreating(change.object) : undefined;
   if (ordered !== undefined) return lost(change, `writing it again may delete ${ordered}`);
-  return writesLoss(change, writes);
+  const renamed = writes.find((write) => changesIdentity(write, change.object));
+  return (
+    writesLoss(change, writes) ??
+    (renamed && malformed(change, `${renamed.path.join('.')} is not for a patch to change`))
+  );
+}
+
+/** The API server may put such a field back and take the rest of the patch. Its consequences would be those of another object. */
+function changesIdentity({ path, after }: FieldWrite, object: ObjectRef): boolean {
+  const { apiVersion, kind, name, namespace } = object;
+  const fixed = new Map([
+    ['apiVersion', apiVersion],
+    ['kind', kind],
+    ['metadata.name', name],
+    ['metadata.namespace', namespace],
+    ['metadata.creationTimestamp', undefined],
+    ['metadata.deletionTimestamp', undefined],
+  ]);
+  const field = path.join('.');
+  if (field === 'metadata') return after !== 'merged';
+  return fixed.has(field) && (typeof after === 'string' || after.value !== fixed.get(field));
 }
 
 function writesLoss(change: Change, writes: readonly FieldWrite[]): DrctlError | undefined {

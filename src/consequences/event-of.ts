@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { jsonPatchWrites, mergeWrites, type FieldWrite } from '../changes/field-writes.ts';
 import { detachedBy, kubeWriteOf } from '../changes/index.ts';
 import type { Change } from '../model/change.ts';
 import { isJsonObject, type Json } from '../model/json.ts';
+import { groupOf } from '../model/object-ref.ts';
 import type { KubeMeta, KubeObject } from '../ports/read-world.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { ObjectEvent } from './rule.ts';
@@ -30,7 +32,7 @@ export function eventOf(change: Change, view: ClusterView): ObjectEvent | undefi
       };
     }
     case 'patch':
-      return { was, is: written(was, write.type === 'json' ? jsonPatchWrites(write.patch) : mergeWrites(write.patch)) };
+      return patched(was, write.type === 'json' ? jsonPatchWrites(write.patch) : mergeWrites(write.patch));
     case 'delete':
       return { was, orphans: write.propagation === 'Orphan' };
   }
@@ -49,6 +51,24 @@ function namedBy({ object, before }: Change, view: ClusterView): Thing | undefin
     ...(uid !== undefined && { uid }),
   };
   return { endpoint, object: { ...fields, apiVersion, kind, metadata } };
+}
+
+/** The kinds of Kubernetes have their status in a subresource, so the server leaves it out of a patch. Others may take it. */
+function patched(was: Thing, writes: readonly FieldWrite[] = []): ObjectEvent {
+  const status = writes.filter(({ path }) => path[0] === 'status');
+  if (!groupOf(was.object.apiVersion).includes('.'))
+    return {
+      was,
+      is: written(
+        was,
+        writes.filter((one) => !status.includes(one)),
+      ),
+    };
+  // this is how a sync is ended, and nothing else follows from it
+  const isEnd = ({ path, after }: FieldWrite): boolean =>
+    after === 'merged' ||
+    (path.join('.') === 'status.operationState.phase' && isDeepStrictEqual(after, { value: 'Terminating' }));
+  return { was, is: written(was, writes), ...(!status.every(isEnd) && { writesStatus: true }) };
 }
 
 function written(was: Thing, writes: readonly FieldWrite[] | undefined): Thing {

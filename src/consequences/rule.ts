@@ -8,6 +8,8 @@ export interface ObjectEvent {
   readonly is?: Thing;
   /** Deleted with `--cascade=orphan`: what it owns stays. */
   readonly orphans?: boolean;
+  /** The Change writes the status, which is a controller's own: `is` may show what is not so, and the controller may do its work again. */
+  readonly writesStatus?: boolean;
   /** No object changes: the EBS volume with this id is taken from its machine. */
   readonly detached?: string;
   /** Nobody can tell whether it happens: all that follows from it is a `guess`. */

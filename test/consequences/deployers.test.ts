@@ -301,3 +301,14 @@ test.each<[JsonObject, string[]]>([
   const synced = application({ spec: { syncPolicy: { ...prune, managedNamespaceMetadata: { labels: { a: 'b' } } } } });
   expect(after([synced, ...deployed()], patching(synced, { spec: { syncPolicy } }))).toEqual(expected);
 });
+
+test.each<JsonObject>([{ operationState: null }, { history: null }, { resources: [], sync: { status: 'Synced' } }])(
+  'a patch of the status may let Argo CD sync again: %j',
+  (status) => {
+    const [drifted, frozen] = [application({ sync: 'OutOfSync' }), application({ spec: { syncPolicy: {} } })];
+    expect(after([drifted, ...deployed()], patching(drifted, { status }))).toEqual(UNKNOWN);
+    const end = { operationState: { phase: 'Terminating' } };
+    expect(after([drifted, ...deployed()], patching(drifted, { status: end }))).not.toContain(UNKNOWN[0]);
+    expect(after([frozen, ...deployed()], patching(frozen, { status }))).toEqual([]);
+  },
+);

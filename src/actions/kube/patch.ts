@@ -59,9 +59,15 @@ export const kubePatch = defineAction<ReadWorld, Input, Seen>({
     const target = kubeNameOf(given);
     const live = await kube.get(target);
     if (!live) return {};
-    if (given.expect !== undefined || isApplied(live, given.patch) || forbiddenIn(given) !== undefined) return { live };
+    const isRefused = forbiddenIn(given) !== undefined || live.metadata.namespace !== given.namespace;
+    if (given.expect !== undefined || isApplied(live, given.patch) || isRefused) return { live };
     const tried = await kube.dryRun({ verb: 'patch', target, type: 'merge', patch: given.patch });
-    if ('object' in tried) return { live, written: tried.object, isSame: sameForServer(live, tried.object) };
+    if ('object' in tried) {
+      // a kind without the subresource, such as an Application, takes a patch of its status
+      const takesStatus = 'status' in given.patch && isApplied(tried.object['status'], given.patch['status']);
+      const hasStatus = !takesStatus || isApplied(live['status'], given.patch['status']);
+      return { live, written: tried.object, isSame: hasStatus && sameForServer(live, tried.object) };
+    }
     return REFUSALS.has(tried.status) ? { live, refused: `(${tried.status}): ${tried.refused}` } : { live };
   },
   plan,
@@ -75,6 +81,12 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
   if (forbidden !== undefined)
     return { effect: 'blocked', because: `${label}: ${forbidden}`, next: ['leave that out of the patch'] };
   if (!live) return { effect: 'blocked', because: `${label} does not exist`, next };
+  if (live.metadata.namespace !== given.namespace)
+    return {
+      effect: 'blocked',
+      because: `${given.kind} ${given.name} lives in no namespace`,
+      next: ['leave "namespace" out of the step'],
+    };
   if (live.metadata.deletionTimestamp !== undefined)
     return { effect: 'blocked', because: `${label} is being deleted`, next };
   if (isSame && 'status' in given.patch && !isApplied(live['status'], given.patch['status']))

@@ -51,16 +51,21 @@ export const deployers: ConsequenceRule = {
       (group === 'velero.io' && object.kind === 'Restore')
     );
   },
-  react({ was, is }: ObjectEvent, view): Reaction[] {
-    if (!is) return [];
+  react({ was, is: written, writesStatus }: ObjectEvent, view): Reaction[] {
+    if (!written) return [];
+    // by its status Argo CD knows that it has synced this commit already (argo-cd docs: auto_sync, "Automated Sync Semantics")
+    const forgets = was && writesStatus && isKind(was, ARGO, 'Application') && syncs(written);
+    const is = forgets
+      ? asUncompared({ ...written, object: { ...written.object, status: was.object['status'] ?? {} } })
+      : written;
     const event = { ...(was && { was }), is };
     const waiting = waitingFor(event, view);
     const reach = [
-      ...(reachOfStart(event, view) ?? reachOf(event, view)),
+      ...(forgets ? throughSync(is, view) : (reachOfStart(event, view) ?? reachOf(event, view))),
       ...waiting.flatMap((one) => throughSync(one, view)),
     ];
     // of its own volumes the rule of Applications knows more: whether Git has them as they are. That needs a comparison that still holds
-    const isKnown = isKind(is, ARGO, 'Application') && !(was && (isSkipped(was) || ignoresLess(was, is)));
+    const isKnown = isKind(is, ARGO, 'Application') && !forgets && !(was && (isSkipped(was) || ignoresLess(was, is)));
     const own = new Set(
       (isKnown ? managedBy(is, view) : [])
         .filter(({ kind, thing }) => kind !== 'VolumeSnapshotContent' && !goesWhenApplied(thing))

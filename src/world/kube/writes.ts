@@ -1,3 +1,4 @@
+import { DrctlError } from '../../model/errors.ts';
 import type { KubeName, KubeResource, KubeWrite } from '../../ports/read-world.ts';
 import type { KubeCall } from './api.ts';
 import { collectionPath, objectPath } from './paths.ts';
@@ -19,6 +20,9 @@ export function targetOf(write: KubeWrite): KubeName {
 /** The request that performs a write, or with `dryRun` tries it. The door and the dry run send the very same. */
 export function callOf(write: KubeWrite, resource: KubeResource, dryRun: boolean): KubeCall {
   const { kind, name, namespace } = targetOf(write);
+  // the server would write the object all the same, and drctl has judged another one
+  if (!resource.namespaced && namespace !== undefined)
+    throw new DrctlError('NamespaceGiven', 'user', `${kind} ${name} lives in no namespace, and ${namespace} is given`);
   const path = (subresource?: string): string => objectPath(resource, name, namespace, subresource);
   const what = `${write.verb} ${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
   // without Strict the server drops unknown fields and only warns (fact 72)

@@ -54,6 +54,16 @@ describe('kube/patch', () => {
     expect(blockedBecause(planned)).toContain('ignores a patch of its status');
   });
 
+  it('plans a patch of the status where the API server takes it', async () => {
+    const dryRun = () => Promise.resolve({ object: { ...live, status: { replicas: 7 } } });
+    const planned = await planIn(
+      kubePatch,
+      { ...kafka, patch: { status: { replicas: 7 } } },
+      { objects: [live], dryRun },
+    );
+    expect(planned.effect).toBe('changes');
+  });
+
   it('asks `expect` instead, where one is given; a missing key is "not so"', async () => {
     const patch = { spec: { replicas: 5 } };
     expect((await plan({ patch, expect: 'self.spec.replicas >= 3' })).effect).toBe('satisfied');
