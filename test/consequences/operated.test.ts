@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../src/model/change.ts';
+import type { JsonObject } from '../../src/model/json.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
+import { application, prune } from './application.ts';
 import { after, applying, claimed, deleting, make, patching, scaling } from './objects.ts';
 
 const ASKS = ['PersistentVolumeClaim shop/data-db-0: unknown, maybe'];
@@ -87,4 +89,97 @@ describe('a program that keeps a claim acts on more than its custom resource', (
   ])('%s: nobody is asked', (_, objects, like, change) => {
     expect(after([...objects, ...claimed('data-db-0', 'Delete', like)], change)).toEqual([]);
   });
+});
+
+describe('a custom resource reaches further than it says', () => {
+  const anchor = make('hnc.x-k8s.io/v1alpha2 SubnamespaceAnchor team/shop');
+  const below = make('v1 Namespace shop', { annotations: { 'hnc.x-k8s.io/subnamespace-of': 'team' } });
+  const project = make('management.cattle.io/v3 Project local/p-1', { spec: { a: 1 } });
+  const member = make('v1 Namespace shop', { labels: { 'field.cattle.io/projectId': 'p-1' } });
+  const install = make('packaging.carvel.dev/v1alpha1 PackageInstall packages/db', { spec: { version: 1 } });
+  const KAPP = { labels: { 'kapp.k14s.io/app': '17' } };
+  const resources = [
+    {
+      group: 'hnc.x-k8s.io',
+      version: 'v1alpha2',
+      kind: 'SubnamespaceAnchor',
+      namespace: 'team',
+      name: 'shop',
+      status: 'OutOfSync',
+      requiresPruning: true,
+    },
+  ];
+  const frozen = application({
+    spec: { syncPolicy: {}, destination: { namespace: 'team' } },
+    resources,
+    sync: 'OutOfSync',
+  });
+  const claim = make('v1 PersistentVolumeClaim shop/data-db-0');
+
+  test.each<[string, KubeObject[], Like, Change]>([
+    ['an anchor of a namespace goes', [anchor, below], {}, deleting(anchor)],
+    ['Argo CD may prune that anchor', [frozen, below], {}, patching(frozen, { spec: { syncPolicy: prune } })],
+    ['a project that a namespace names goes', [project, member], {}, deleting(project)],
+    ['a package gets another version', [install], KAPP, patching(install, { spec: { version: 2 } })],
+    ['a package goes', [install], KAPP, deleting(install)],
+    [
+      'a claim loses the label of a program',
+      [],
+      KAPP,
+      patching(claim, { metadata: { labels: { 'kapp.k14s.io/app': null } } }),
+    ],
+  ])('%s: drctl asks, unless the disk is kept', (_, objects, like, change) => {
+    expect(after([...objects, ...claimed('data-db-0', 'Delete', like)], change)).toEqual(ASKS);
+    expect(after([...objects, ...claimed('data-db-0', 'Retain', like)], change)).toEqual([]);
+  });
+
+  test('not to a claim that nothing ties to a program, nor to that of another custom resource', () => {
+    expect(after([install, below, ...claimed('data-db-0', 'Delete')], deleting(install))).toEqual([]);
+    expect(after([install, set, ...claimed('data-db-0', 'Delete', KAPP)], deleting(install))).toEqual([]);
+  });
+
+  const generator = { dataFrom: [{ sourceRef: { generatorRef: { kind: 'Password' } } }] };
+  test.each<[string, JsonObject, number]>([
+    ['ec2.aws.m.upbound.io/v1beta1 EBSVolume shop/a', { managementPolicies: ['*'] }, 1],
+    ['ec2.aws.m.upbound.io/v1beta1 EBSVolume shop/a', { managementPolicies: ['Observe'] }, 0],
+    ['rds.aws.upbound.io/v1beta1 Instance a', { forProvider: {} }, 1],
+    ['rds.aws.upbound.io/v1beta1 Instance a', { forProvider: {}, deletionPolicy: 'Orphan' }, 0],
+    ['objectbucket.io/v1alpha1 ObjectBucketClaim shop/a', {}, 1],
+    ['external-secrets.io/v1 ExternalSecret shop/a', generator, 1],
+    ['external-secrets.io/v1 ExternalSecret shop/a', { dataFrom: [{ extract: { key: 'a' } }] }, 0],
+    ['example.com/v1 Dashboard shop/a', {}, 0],
+  ])('%s with %j goes: %i doubts about data that is on no claim', (what, fields, count) => {
+    const object = make(what, { spec: fields });
+    expect(after([object], deleting(object))).toHaveLength(count);
+  });
+});
+
+describe('KEDA beside a set that deletes the claims of members that go', () => {
+  const store = make('apps/v1 StatefulSet shop/db', {
+    spec: { ...spec, replicas: 1, persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
+  });
+  const world = [store, ...claimed('data-db-0', 'Delete')];
+  const scaler = (more: JsonObject, like: Like = {}) =>
+    make('keda.sh/v1alpha1 ScaledObject shop/db', {
+      spec: { scaleTargetRef: { kind: 'StatefulSet', name: 'db' }, ...more },
+      ...like,
+    });
+
+  test.each(['paused', 'paused-scale-in'])('is no longer %s', (word) => {
+    const key = `autoscaling.keda.sh/${word}`;
+    const paused = scaler({}, { annotations: { [key]: 'true' } });
+    expect(after([...world, paused], patching(paused, { metadata: { annotations: { [key]: null } } }))).toEqual(ASKS);
+  });
+
+  test.each([
+    [true, 0, 1],
+    [true, 1, 0],
+    [false, 0, 0],
+  ])(
+    'goes, restores the earlier number (%s), which is %i: %i claims may go',
+    (restoreToOriginalReplicaCount, originalReplicaCount, count) => {
+      const one = scaler({ advanced: { restoreToOriginalReplicaCount } }, { status: { originalReplicaCount } });
+      expect(after([...world, one], deleting(one))).toHaveLength(count);
+    },
+  );
 });

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { kubeWriteOf } from '../../changes/index.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -19,9 +18,9 @@ export const autoscaler: ConsequenceRule = {
   name: 'autoscaler',
   controller: 'HorizontalPodAutoscaler controller',
   foresees: 'an autoscaler with another range takes members away, and their claims where the set says so',
-  concerns: (change) =>
-    ['HorizontalPodAutoscaler', 'ScaledObject'].includes(change.object.kind) && kubeWriteOf(change)?.verb !== 'delete',
+  concerns: ({ object }) => ['HorizontalPodAutoscaler', 'ScaledObject'].includes(object.kind),
   react({ was, is }: ObjectEvent, view): Reaction[] {
+    if (was && !is) return scaledBack(was, view);
     if (!is || !(isKind(is, 'autoscaling', 'HorizontalPodAutoscaler') || isKind(is, 'keda.sh', 'ScaledObject')))
       return [];
     const aim = aimOf(is);
@@ -45,6 +44,18 @@ export const autoscaler: ConsequenceRule = {
     }));
   },
 };
+
+/** When its ScaledObject goes, KEDA may give a workload the members that it had before (keda.sh/docs: scaledobject-spec, "advanced"). */
+function scaledBack(gone: Thing, view: ClusterView): Reaction[] {
+  if (fieldOf(gone.object, 'spec', 'advanced', 'restoreToOriginalReplicaCount') !== true) return [];
+  const aim = aimOf(gone);
+  const set = view.find(aim);
+  if (!isKind(aim, 'apps', 'StatefulSet')) return withFewerPods(set ?? aim, gone, view);
+  if (!set || !deletesWhenScaled(set)) return [];
+  const through = `KEDA gives ${nameOf(set)} its earlier number of members when ${nameOf(gone)} goes, which deletes their claims (whenScaled: Delete)`;
+  const members = numberAt(gone.object, 'status', 'originalReplicaCount') ?? 0;
+  return claimsOutside(set, members, view).map((thing) => ({ thing, through, may: true }));
+}
 
 /** Any pod of the workload may go, and with it the claims that it owns. */
 function withFewerPods(workload: Thing, by: Thing, view: ClusterView): Reaction[] {
@@ -75,8 +86,12 @@ export function aimOf(autoscaler: Thing): Thing {
   return { ...autoscaler, object: { apiVersion, kind, metadata } };
 }
 
+/** Each annotation of an autoscaler's own program counts: KEDA has several that pause it. */
 function rulesOf({ object }: Thing): unknown {
-  return [fieldOf(object, 'spec') ?? null, object.metadata.annotations?.['autoscaling.keda.sh/paused'] ?? null];
+  const words = Object.entries(object.metadata.annotations ?? {}).filter(([key]) =>
+    /keda\.sh\/|^autoscaling\./.test(key),
+  );
+  return [fieldOf(object, 'spec') ?? null, Object.fromEntries(words)];
 }
 
 /** It could only take members on before. */

@@ -6,6 +6,7 @@ import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
+import { lostLabels } from './safeguards.ts';
 import { RUNNERS, templateOf } from './started.ts';
 import { membersOf, setsWith } from './stateful-set-claims.ts';
 
@@ -36,7 +37,7 @@ export function operatedAfter(
   view: ClusterView,
   volumesOf: (resource: Thing) => readonly Thing[],
 ): Operated[] {
-  if (isData(was)) return [];
+  if (isData(was)) return is ? relabelled(was, is, view) : [];
   const [isOther, isRelabelled] = [hasOtherContent(was, is), !isDeepStrictEqual(labelsOf(was), labelsOf(is ?? was))];
   if (is && !isOther && !isRelabelled) return [];
   const unkept = (claims: readonly Thing[]): Thing[] =>
@@ -64,6 +65,13 @@ export function operatedAfter(
   ];
 }
 
+/** A label on the claim itself may be what keeps it: `clickhouse.altinity.com/reclaimPolicy`. */
+function relabelled(was: Thing, is: Thing, view: ClusterView): Operated[] {
+  const [domain] = programsIn(Object.fromEntries(lostLabels(was, is).map((key) => [key, ''])));
+  if (domain === undefined || dataOf(was, view) !== 'lost') return [];
+  return [{ claims: [was], why: (names) => `a label of ${names} is for ${domain}, and may be what keeps it` }];
+}
+
 /** More members of the same kind take nothing away. */
 function hasOtherContent(was: Thing, is: Thing | undefined): boolean {
   if (!is) return false;
@@ -88,7 +96,7 @@ function isMadeFor({ object: { metadata } }: Thing, claim: Thing): boolean {
 }
 
 /** As the reference names them: drctl does not read the owner of a set that leaves its claims behind. */
-function customOwnersOf({ endpoint, object }: Thing): Thing[] {
+export function customOwnersOf({ endpoint, object }: Thing): Thing[] {
   const { namespace, ownerReferences = [] } = object.metadata;
   return ownerReferences
     .filter(({ apiVersion, kind }) => isCustom(apiVersion, kind))
@@ -104,10 +112,15 @@ const KNOWN_DOMAIN = /(?:^|\.)(?:kubernetes\.io|argoproj\.io|helm\.sh|drctl)$/;
 /** Its owner, the owner of its set, or one of its labels shows a program that no rule knows. Zalando's operator says only `spilo`. */
 function hasProgram(claim: Thing, view: ClusterView): boolean {
   if ([claim, ...setsWith(claim, view)].some((one) => customOwnersOf(one).length > 0)) return true;
-  return Object.entries(claim.object.metadata.labels ?? {}).some(([key, value]) => {
+  const { labels = {} } = claim.object.metadata;
+  return programsIn(labels).length > 0 || Object.values(labels).some((value) => /operator|^spilo$/.test(value));
+}
+
+/** The prefixes of those labels that are for a program which no rule knows. */
+export function programsIn(labels: Readonly<Record<string, string>> = {}): string[] {
+  return Object.keys(labels).flatMap((key) => {
     const [domain = '', name] = key.split('/');
-    const isForeign = name !== undefined && !KNOWN.test(domain) && !KNOWN_DOMAIN.test(domain);
-    return isForeign || /operator|^spilo$/.test(value);
+    return name === undefined || KNOWN.test(domain) || KNOWN_DOMAIN.test(domain) ? [] : domain;
   });
 }
 

@@ -9,6 +9,8 @@ import { dataOf } from '../data.ts';
 import type { ConsequenceRule, Reaction } from '../rule.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
 import { lostLabels } from './safeguards.ts';
+import { farClaimsOf } from './far-claims.ts';
+import { outsideDoubt } from './outside-data.ts';
 import { mayReachOperator, operatedAfter } from './operated.ts';
 import { mayWriteOver, reservedFor } from './overwrites.ts';
 import { mayDropCopies } from './retention.ts';
@@ -33,15 +35,13 @@ export const operators: ConsequenceRule = {
     if (!isCustom(thing.object.apiVersion, thing.object.kind)) return was && !follows ? byOtherKind(was, is, view) : [];
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
-    if (textAt(thing.object, 'spec', 'deletionPolicy') === 'Delete' && !is)
-      return doubt(
-        thing,
-        `the operator of ${name} deletes what it stands for (deletionPolicy: Delete), and what that is, is not known here`,
-      );
+    const volumes = volumesOf(thing, view);
+    // where it has volumes, the question names these
+    const outside = is || volumes.length === 0 ? outsideDoubt(was, is) : undefined;
+    if (outside !== undefined) return doubt(thing, outside);
     if (mayDropCopies(was, is))
       return doubt(thing, `the controller of ${name} may delete copies of data for this, such as backups`);
     if (is && mayWriteOver(was, is)) return writtenOver(is, view);
-    const volumes = volumesOf(thing, view);
     const adopted = was ? undefined : adoptionOf(thing, volumes, view);
     if (adopted) return adopted;
     const reserved = was || operatorOf(thing.object) ? [] : reservedFor(thing, view);
@@ -64,7 +64,9 @@ export const operators: ConsequenceRule = {
       );
     if ((!was && !isOrder && !isOfChart(thing)) || HARMLESS.test(groupOf(thing.object.apiVersion))) return [];
     // what its spec no longer names may go
-    const near = [...new Set([was, is].flatMap((one) => (one ? claimsNear(one, view) : [])))].filter(
+    const near = [
+      ...new Set([...[was, is].flatMap((one) => (one ? claimsNear(one, view) : [])), ...farClaimsOf([thing], view)]),
+    ].filter(
       (one) =>
         dataOf(one, view) === 'lost' && !isOfSibling(thing, one, view) && (was ?? (isOrder || isOfRelease(thing, one))),
     );
@@ -77,9 +79,8 @@ export const operators: ConsequenceRule = {
   },
 };
 
-/** A topic or a database lies inside a disk. */
-const INSIDE =
-  '. It may also delete the data that this object stands for, such as a topic. Policy Retain does not keep that';
+/** A user or a schema lies inside a disk. */
+const INSIDE = '. It may also delete the data that this object stands for. Policy Retain does not keep that';
 
 function byOtherKind(was: Thing, is: Thing | undefined, view: ClusterView): Reaction[] {
   const operated = operatedAfter({ was, ...(is && { is }) }, view, (owner) => volumesOf(owner, view));

@@ -9,6 +9,7 @@ import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
 import { DEPLOYERS, isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import { farClaimsOf } from './far-claims.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {
   dependentsOf,
@@ -255,6 +256,7 @@ function takenAlong(one: Thing, view: ClusterView): readonly Thing[] {
       ...dependentsOf(one, view),
       ...places,
       ...governedBy(inventoryOf(one), view),
+      ...farClaimsOf(inventoryOf(one), view),
     ];
   }
   // a sync can make it writable, and Velero then deletes the backups that have expired
@@ -285,6 +287,7 @@ function deployedBy(application: Thing, view: ClusterView): Thing[] {
     ...[...new Set(names)].map((name) => namespaceOf(endpoint, name)),
     ...listed.filter((one) => !isFluxDeployer(one)).flatMap((one) => deployersBehind(one, view)),
     ...governedBy(changing, view),
+    ...farClaimsOf(changing, view),
   ];
 }
 

@@ -47,6 +47,7 @@ function overBudget(change: Change, object: ObjectRef, allowed: number, wanted: 
       nextSteps: [
         `if this is meant, declare "budget: {${object.kind}: ${wanted}}" in the runbook and have it reviewed. A shipped runbook needs a copy, and a new run: abort an open one first`,
         'if a deployer would prune it: put it back into Git until the run is over',
+        'if it was never in Git, and has only got the mark of an Application from another object: take that label or annotation off it',
       ],
     },
   );
