@@ -47,3 +47,24 @@ test('an undo that makes the backup storage read-only again asks while a backup 
   await setPhase('Completed');
   assertCode(await undo(), 0);
 }, 120_000);
+
+test('an undo of a plain patch does not open a storage that a later run found closed', async () => {
+  const run = async (name: string, step: string) => {
+    const file = join(place.program.home, `${name}.yaml`);
+    writeFileSync(file, `${RUNBOOK.slice(0, RUNBOOK.indexOf('      - {id: close'))}      - {id: ${name}, ${step}}\n`);
+    const ran = await place.run(['run', file, '--target', 'sandbox', '--json', '--yes']);
+    assertCode(ran, 0);
+    return documentOf(ran).run;
+  };
+  const location = 'apiVersion: velero.io/v1, kind: BackupStorageLocation, namespace: velero, name: default';
+  await run('open', 'uses: velero/location, with: {state: as-before}');
+  const first = await run('plain', `uses: kube/patch, with: {${location}, patch: {spec: {accessMode: ReadOnly}}}`);
+  await run('keep', `uses: kube/patch, with: {${location}, patch: {metadata: {labels: {kept: 'yes'}}}}`);
+  place.forgetAudit();
+  const undone = await place.run(['undo', first, 'plain', '--yes']);
+  assertCode(undone, 4);
+  expect(undone.stdout.replace(/\s+/g, ' ')).toMatch(
+    /NOT SAFE: this switches BackupStorageLocation .* may need it off/,
+  );
+  expect(place.changes()).toEqual([]);
+}, 120_000);

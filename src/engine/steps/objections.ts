@@ -1,4 +1,7 @@
+import { isActing } from '../../inventory/acting.ts';
+import { fieldOf } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
+import { holderOf, holdMarksIn } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { shortRun } from '../../model/short-run.ts';
@@ -42,6 +45,42 @@ export function reliedOn(
   const instances = instancesOf(step, environment(), planning.expressions);
   if ('waitsFor' in instances || !instances.some((one) => isProtecting(one, environment(), planning))) return [];
   return [`run ${shortRun(laterRun)} began on this cluster later, and may rely on this protection`];
+}
+
+/**
+ * The objects that this undo would switch on, while somebody else may need them off. drctl notes who holds an object that it has stopped. It
+ * notes nothing on one that was off already, so there a later run is the only sign.
+ */
+export async function neededOff(
+  undo: readonly Change[],
+  laterRun: string | undefined,
+  { executor, recorder }: Pick<RunContext, 'executor' | 'recorder'>,
+): Promise<string[]> {
+  const texts = undo.map(async ({ object, after }) => {
+    const { endpoint, apiVersion, kind, name, namespace } = object;
+    const spec = fieldOf(after, 'spec');
+    if (spec === undefined || apiVersion === undefined || (endpoint !== 'cluster' && endpoint !== 'argocd')) return [];
+    const live = await executor.world
+      .kube(endpoint)
+      .get({ apiVersion, kind, name, ...(namespace !== undefined && { namespace }) });
+    if (!live || isActing(live) || !isActing({ ...live, spec: mergedPatch(live['spec'], spec) })) return [];
+    const holders = Object.values(holdMarksIn(live.metadata.annotations)).filter(({ run }) => run !== recorder.run);
+    const lead = `this switches ${labelOf(object)} on`;
+    if (holders.length > 0) return [`${lead}, which is stopped for ${holders.map(holderOf).join(', ')}`];
+    return laterRun === undefined ? [] : [`${lead}, and the later run ${shortRun(laterRun)} may need it off`];
+  });
+  const [first, ...more] = (await Promise.all(texts)).flat();
+  return first === undefined ? [] : [`${first}${more.length > 0 ? ` (and ${more.length} more)` : ''}`];
+}
+
+/** RFC 7386. A map with nothing but removals in it still makes that map. */
+function mergedPatch(live: unknown, patch: unknown): unknown {
+  if (!isJsonObject(patch)) return patch;
+  const written = Object.entries(patch).map(([key, value]) => [
+    key,
+    mergedPatch(fieldOf(live, key), value) ?? undefined,
+  ]);
+  return { ...(isJsonObject(live) && live), ...Object.fromEntries(written) };
 }
 
 /** An undo brings a protection back by reversing writes. The action that protects may do more by now, or leave an object alone. */

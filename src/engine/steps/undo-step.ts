@@ -27,7 +27,7 @@ import { missingPermissions } from '../planning/preflight.ts';
 import type { Ask } from '../questions/question.ts';
 import { writesAgain, writeSameField } from '../planning/same-field.ts';
 import { sureOfCluster } from './reestablish.ts';
-import { objectionsTo, reliedOn } from './objections.ts';
+import { neededOff, objectionsTo, reliedOn } from './objections.ts';
 import { settleLost } from './settle-lost.ts';
 import { recover } from './trouble.ts';
 
@@ -130,7 +130,8 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   const planned = plannedUndo(instance, plan);
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
-  const objections = [...reliedOn(step, laterRun, context), ...(await objectionsTo(step, plan.changes, context))];
+  const known = [...reliedOn(step, laterRun, context), ...(await objectionsTo(step, plan.changes, context))];
+  const objections = known.length > 0 ? known : await neededOff(plan.changes, laterRun, context);
   if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
