@@ -16,11 +16,11 @@ export function isEbs(driver: string): boolean {
 
 /**
  * One spelling for one volume, whichever driver its PersistentVolume names. The in-tree plug-in writes `aws://<az>/vol-x`,
- * `aws:///vol-x` or `vol-x`, CSI writes `vol-x` (K csi-translation-lib/plugins/aws_ebs.go). Handles of other drivers are only
+ * `aws:///vol-x` or `vol-x`, also with a slash at the end. CSI writes `vol-x` (K csi-translation-lib/plugins/aws_ebs.go). Handles of other drivers are only
  * known within their driver.
  */
 export function normaliseHandle(driver: string, handle: string): string {
-  const bare = handle.startsWith('aws://') ? handle.slice(handle.lastIndexOf('/') + 1) : handle;
+  const bare = handle.startsWith('aws://') ? (handle.split('/').findLast(Boolean) ?? '') : handle;
   return isEbs(driver) ? bare : `${driver}/${handle}`;
 }
 

@@ -11,6 +11,7 @@ describe('one spelling for one volume', () => {
     ['ebs.csi.aws.com', 'vol-0a1', 'vol-0a1'],
     ['ebs.csi.eks.amazonaws.com', 'vol-0a1', 'vol-0a1'],
     ['kubernetes.io/aws-ebs', 'aws://eu-west-1a/vol-0a1', 'vol-0a1'],
+    ['kubernetes.io/aws-ebs', 'aws://eu-west-1a/vol-0a1/', 'vol-0a1'],
     ['kubernetes.io/aws-ebs', 'aws:///vol-0a1', 'vol-0a1'],
     ['kubernetes.io/aws-ebs', 'vol-0a1', 'vol-0a1'],
     ['efs.csi.aws.com', 'fs-1::fsap-2', 'efs.csi.aws.com/fs-1::fsap-2'],
