@@ -26,9 +26,11 @@ export function eventOf(change: Change, view: ClusterView): ObjectEvent | undefi
     case 'apply': {
       if (change.before === null) return { is: { ...named, object: write.object } };
       const applied = view.applied.get(change);
+      // an apply also takes away what its manifest no longer names: the dry run of the plan has written that into `after`
+      const writes = [write.object as unknown as Json, change.after].flatMap((one) => mergeWrites(one) ?? []);
       return {
         was,
-        is: applied ? { ...was, object: applied } : written(was, mergeWrites(write.object as unknown as Json)),
+        is: applied ? { ...was, object: applied } : written(was, writes),
       };
     }
     case 'patch':

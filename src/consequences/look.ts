@@ -42,8 +42,6 @@ const ARGO = 'argoproj.io/v1alpha1';
 
 /** Enough side by side: each is a request for one object. */
 const AT_ONCE = 8;
-/** Deeper chains of owners are not known; it only bounds a circle. */
-const DEEPEST = 10;
 
 /** Reads, once for all of these Changes, every object that the rules look at, and the owners of data up to the last. */
 export async function lookAround(
@@ -229,7 +227,7 @@ async function settingsIn(
   return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
-/** By dry run; where that is refused, the manifest alone has to do. */
+/** By dry run. Where that is refused, what the Change says of itself has to do. */
 async function appliedOf(changes: readonly Change[], world: ReadWorld): Promise<Map<Change, KubeObject>> {
   const limit = pLimit(AT_ONCE);
   const tried = changes.flatMap((change) => {
@@ -315,7 +313,7 @@ async function ownersOf(
   const hidden: HiddenOwner[] = [];
   const limit = pLimit(AT_ONCE);
   let next = owned;
-  for (let depth = 0; next.length > 0 && depth < DEEPEST; depth += 1) {
+  while (next.length > 0) {
     const unread = next.flatMap((thing) =>
       (thing.object.metadata.ownerReferences ?? []).flatMap((owner) => {
         if (seen.has(owner.uid)) return [];

@@ -312,3 +312,13 @@ test.each<JsonObject>([{ operationState: null }, { history: null }, { resources:
     expect(after([frozen, ...deployed()], patching(frozen, { status }))).toEqual([]);
   },
 );
+
+test('a request that Argo CD has not answered counts only for the unfreeze that waits for it', () => {
+  const off = application({ spec: { syncPolicy: {} } });
+  const annotations = { 'drctl/freeze': '{}', 'drctl/unfreeze': 'prod/thaw', 'argocd.argoproj.io/refresh': 'hard' };
+  const asked = { ...off, metadata: { ...off.metadata, annotations } };
+  const world = [asked, ...deployed()];
+  expect(after(world, patching(asked, { spec: { syncPolicy: prune } })).join()).toContain('shop/uploads: lost');
+  const metadata = { annotations: { 'drctl/unfreeze': null } };
+  expect(after(world, patching(asked, { metadata, spec: { syncPolicy: prune } }))).toEqual([]);
+});

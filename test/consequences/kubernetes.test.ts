@@ -334,3 +334,14 @@ describe('a volume that is a folder, without policy Retain,', () => {
     expect(after([namespace, claim, pv], deleting(namespace))).toEqual([`PersistentVolumeClaim shop/data: ${data}`]);
   });
 });
+
+test('an apply whose dry run is refused is judged with the fields that it takes away', () => {
+  const spec = {
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+  };
+  const manifest = make('apps/v1 StatefulSet shop/db', { spec });
+  const world = [{ ...manifest, spec: { ...spec, replicas: 2 } }, ...claimed('data-db-1', 'Delete')];
+  const change = { ...applying(manifest), after: { spec: { ...spec, replicas: 1 } } };
+  expect(after(world, change)).toEqual(['PersistentVolumeClaim shop/data-db-1: lost']);
+});

@@ -79,3 +79,11 @@ test.each([
   expect(after(objects, opening)).toEqual([]);
   expect(after([...objects, make(what, { annotations: held.metadata.annotations ?? {} })], opening)).toEqual(ASKED);
 });
+
+test('the last copy of a namespace that is gone counts also where somebody else has closed the storage', () => {
+  const closed = make('velero.io/v1 BackupStorageLocation velero/default', { spec: { accessMode: 'ReadOnly' } });
+  const only = { ...backup('good', 12, 19), spec: { includedNamespaces: ['shop'] } };
+  const opening = patching(closed, { spec: { accessMode: 'ReadWrite' } });
+  expect(after([closed, only], opening)).toEqual(ASKED);
+  expect(after([closed, only, shop], opening)).toEqual([]);
+});

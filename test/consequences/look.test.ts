@@ -59,6 +59,8 @@ afterAll(async () => {
 
 const owner = make('v1 ConfigMap shop/tenant');
 let change: Change;
+/** Fourteen owners above the claim. */
+let top: typeof owner;
 
 async function lay(): Promise<void> {
   const create = async (object: typeof owner): Promise<typeof owner> => {
@@ -69,7 +71,10 @@ async function lay(): Promise<void> {
   };
   await create(make('v1 Namespace shop'));
   await create(make('v1 Namespace wiki'));
-  const made = await create(owner);
+  top = await create(make('v1 ConfigMap shop/top'));
+  let above = top;
+  for (let at = 0; at < 12; at += 1) above = await create(make(`v1 ConfigMap shop/link-${at}`, { owners: [above] }));
+  const made = await create(make('v1 ConfigMap shop/tenant', { owners: [above] }));
   const [claim, volume] = claimed('uploads', 'Delete', { owners: [made] });
   const access = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
   const spec = { ...access, volumeName: 'pv-uploads', resources: { requests: { storage: '1Gi' } } };
@@ -92,6 +97,11 @@ async function seenBy(name: string): Promise<string> {
 
 test('a chain of owners is read from the API, up from the claims', async () => {
   expect(await seenBy('admin')).toBe('uploads: lost');
+});
+
+test('a chain of owners is read to its end, however long', async () => {
+  const found = await foresight([deleting(top)], worlds.get('admin')?.world as ReadWorld);
+  expect(found.flat().at(-1)).toMatchObject({ object: { name: 'uploads' }, data: 'lost' });
 });
 
 test('a role that ends at a namespace is enough for a Change there', async () => {

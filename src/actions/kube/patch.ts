@@ -152,6 +152,9 @@ function forbiddenIn({ kind, patch }: Input): string | undefined {
   if (fieldOf(patch, 'metadata', 'finalizers') !== undefined) return 'finalizers are never taken off or set by a patch';
   if (fieldOf(patch, 'metadata', 'ownerReferences') !== undefined)
     return 'an owner decides over deletion: ownerReferences are never patched';
+  const notes = fieldOf(patch, 'metadata', 'annotations');
+  if (notes === null || Object.keys(notes ?? {}).some((key) => /^(?:holder\.)?drctl\//.test(key)))
+    return 'this could change the notes by which drctl knows what it has stopped. To start that again, run end-protection';
   if (kind === 'Secret') return 'what a Secret holds would be shown in the plan';
   return undefined;
 }

@@ -97,7 +97,9 @@ export function isComparedOfLate(was: Thing, is: Thing, { now }: ClusterView): b
   const { annotations = {} } = was.object.metadata;
   const isAsked = annotations[UNFREEZING] !== undefined;
   if (annotations[HOLD_NOTES.freeze] !== undefined && !isAsked) return false;
-  if (isAsked && annotations['argocd.argoproj.io/refresh'] !== undefined) return true;
+  // The last Change of an unfreeze takes its note off, and waits for the answer. For any other Change an open request says nothing.
+  if (isAsked && annotations['argocd.argoproj.io/refresh'] !== undefined)
+    return is.object.metadata.annotations?.[UNFREEZING] === undefined;
   const at = textAt(is.object, 'status', 'reconciledAt');
   return at === undefined || now - Date.parse(at) < (isAsked ? WHEN_ASKED : YOUNG);
 }

@@ -90,9 +90,8 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
   if (is && isOpened(was, is)) {
     const gone = overdue(was, view, `${nameOf(was)} is writable`);
     // no reason to keep the location closed for ever, and it may be the last copy: a person decides
-    return isHeld(was)
-      ? [...gone, ...lastCopies(was, view)].map((one) => ({ ...one, data: 'unknown', may: true }))
-      : gone;
+    const asked = [...(isHeld(was) ? gone : []), ...lastCopies(was, view)];
+    return [...(isHeld(was) ? [] : gone), ...asked.map((one): Reaction => ({ ...one, data: 'unknown', may: true }))];
   }
   if (is && !isMoved(was, is)) return [];
   const through = is

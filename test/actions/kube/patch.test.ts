@@ -64,6 +64,13 @@ describe('kube/patch', () => {
     expect(planned.effect).toBe('changes');
   });
 
+  it.each([[{ 'drctl/freeze': null }], [{ 'holder.drctl/0a1b2c3d': null }], [null]])(
+    'leaves the notes of drctl alone: %j',
+    async (annotations) => {
+      expect(blockedBecause(await plan({ patch: { metadata: { annotations } } }))).toContain('end-protection');
+    },
+  );
+
   it('asks `expect` instead, where one is given; a missing key is "not so"', async () => {
     const patch = { spec: { replicas: 5 } };
     expect((await plan({ patch, expect: 'self.spec.replicas >= 3' })).effect).toBe('satisfied');
