@@ -79,6 +79,8 @@ export function fieldDiff(before: Json, after: Json, path = ''): string[] {
   if (isJsonObject(after) && !isHole(after)) {
     const from = isJsonObject(before) ? before : {};
     const keys = Object.keys(after);
+    // `automated: {}` switches the sync of Argo CD on
+    if (keys.length === 0 && before === null && path !== '') return [`${path}: none → {}`];
     return keys.flatMap((key) =>
       fieldDiff(from[key] ?? null, after[key] ?? null, path === '' ? key : `${path}.${key}`),
     );

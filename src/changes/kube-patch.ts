@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Change, Risk } from '../model/change.ts';
+import { type Change, isHole, type Risk } from '../model/change.ts';
 import { stillHeldBy } from '../model/hold-mark.ts';
 import { isJsonObject, type Json } from '../model/json.ts';
 import { labelOf, type ObjectRef } from '../model/object-ref.ts';
@@ -8,7 +8,7 @@ import type { ChangeKind, Probe } from '../ports/change-kind.ts';
 import type { KubeWrite } from '../ports/read-world.ts';
 import { allowed } from './allowed.ts';
 import { BODIES, bodyOf } from './bodies.ts';
-import { fieldDiff, hasHole, leavesOf, showsFields } from './fields.ts';
+import { fieldDiff, hasHole, leavesOf, showsFields, valueAt } from './fields.ts';
 import { guardSame, kubeNameOf, kubePermission, kubectlTarget, readLive, sending, stop } from './kube-target.ts';
 import { fieldTraces } from './switches.ts';
 
@@ -70,7 +70,21 @@ export const kubePatch: ChangeKind = {
   },
   leaves: fieldTraces,
   reverse: reverseOf,
+  async writtenSince(change, world) {
+    const [field] = addedTo(change.before, change.after, await readLive(change, world));
+    return field === undefined ? undefined : `the undo would also remove ${field}, which this step did not write`;
+  },
 };
+
+/** The fields that others have added to a map which this Change has made. Its undo removes that whole map. */
+function addedTo(before: Json | undefined, after: Json | undefined, live: unknown, path = ''): string[] {
+  if (!isJsonObject(after) || isHole(after) || !isJsonObject(live)) return [];
+  const isMade = before === null;
+  return Object.entries(live).flatMap(([key, value]) => {
+    if (!Object.hasOwn(after, key)) return isMade ? `${path}${key}` : [];
+    return addedTo(isMade ? null : valueAt(before, key), after[key], value, `${path}${key}.`);
+  });
+}
 
 function write(change: Change): KubeWrite {
   const { type, patch, subresource } = bodyOf('kube/patch', change);

@@ -23,8 +23,12 @@ export function likeLive(live: unknown, wanted: unknown): unknown {
 /** The part of `live` that stands where `wanted` writes: the "before" of a diff. */
 export function partOf(live: unknown, wanted: unknown): Json {
   if (!isJsonObject(wanted) || !isJsonObject(live)) return (live ?? null) as Json;
-  return Object.fromEntries(Object.entries(wanted).map(([key, value]) => [key, partOf(live[key], value)]));
+  const before = (key: string): unknown => live[key] ?? (SHARED.has(key) && isJsonObject(wanted[key]) ? {} : null);
+  return Object.fromEntries(Object.entries(wanted).map(([key, value]) => [key, partOf(before(key), value)]));
 }
+
+/** Maps into which many write, and where an empty one says the same as none. An undo takes its own keys out of them, and leaves the map. */
+const SHARED = new Set(['labels', 'annotations', 'data', 'binaryData']);
 
 /**
  * What a server-side apply changes besides the fields that a manifest names: those that drctl has set before, and that are

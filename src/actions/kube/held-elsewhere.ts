@@ -13,6 +13,8 @@ export function heldElsewhere(
   written: KubeObject,
   situation: Situation,
 ): Extract<Planned, { effect: 'blocked' }> | undefined {
+  const [before, after] = [live, written].map((one) => JSON.stringify(one['operation'] ?? null));
+  if (after !== 'null' && after !== before) return refusalIfHeldElsewhere(live, 'sync', situation);
   return isActing(written) ? refusalIfHeldElsewhere(live, 'start', situation) : undefined;
 }
 

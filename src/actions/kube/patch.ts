@@ -129,10 +129,15 @@ function isApplied(live: unknown, patch: unknown): boolean {
   if (patch === null) return live === undefined;
   if (isJsonObject(patch))
     return (
-      (isJsonObject(live) || Object.values(patch).every((value) => value === null)) &&
+      (isJsonObject(live) || onlyRemoves(patch)) &&
       Object.entries(patch).every(([key, value]) => isApplied(isJsonObject(live) ? live[key] : undefined, value))
     );
   return JSON.stringify(live) === JSON.stringify(patch);
+}
+
+/** An empty map is a value: `automated: {}` switches the sync of Argo CD on. */
+function onlyRemoves(patch: JsonObject): boolean {
+  return Object.keys(patch).length > 0 && Object.values(patch).every((value) => value === null);
 }
 
 function isTrue(expect: string, live: KubeObject): boolean {

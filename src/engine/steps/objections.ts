@@ -5,6 +5,7 @@ import { holderOf, holdMarksIn } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { shortRun } from '../../model/short-run.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 import { baseOf, instancesOf } from '../planning/environment.ts';
 import { actionOf, isProtecting, type Look, lookAt } from '../planning/look.ts';
 import type { RunContext } from './run-context.ts';
@@ -58,12 +59,12 @@ export async function neededOff(
 ): Promise<string[]> {
   const texts = undo.map(async ({ object, after }) => {
     const { endpoint, apiVersion, kind, name, namespace } = object;
-    const spec = fieldOf(after, 'spec');
-    if (spec === undefined || apiVersion === undefined || (endpoint !== 'cluster' && endpoint !== 'argocd')) return [];
+    if (!isJsonObject(after) || apiVersion === undefined || (endpoint !== 'cluster' && endpoint !== 'argocd'))
+      return [];
     const live = await executor.world
       .kube(endpoint)
       .get({ apiVersion, kind, name, ...(namespace !== undefined && { namespace }) });
-    if (!live || isActing(live) || !isActing({ ...live, spec: mergedPatch(live['spec'], spec) })) return [];
+    if (!live || isActing(live) || !isActing(mergedPatch(live, after) as KubeObject)) return [];
     const holders = Object.values(holdMarksIn(live.metadata.annotations)).filter(({ run }) => run !== recorder.run);
     const lead = `this switches ${labelOf(object)} on`;
     if (holders.length > 0) return [`${lead}, which is stopped for ${holders.map(holderOf).join(', ')}`];

@@ -32,3 +32,10 @@ it.each([
   // no dry run tells what it comes to
   expect(await planIn(kubePatch, { ...input, expect: 'false' }, { objects: [live] })).toMatchObject({ effect });
 });
+
+it('kube/patch does not ask for a sync of an Application that is stopped for another target', async () => {
+  const live = heldBy('west/freeze', 'argoproj.io/v1alpha1', 'Application', {});
+  const { apiVersion, kind } = live;
+  const input = { apiVersion, kind, namespace: 'hub', name: 'it', patch: { operation: { sync: {} } }, expect: 'false' };
+  expect(blockedBecause(await planIn(kubePatch, input, { objects: [live] }))).toContain('this would sync');
+});

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { kubePatch } from '../../../src/actions/kube/patch.ts';
+import { kubePatch as patchKind } from '../../../src/changes/kube-patch.ts';
 import type { Json } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { pvObject } from '../../inventory/objects.ts';
+import { stillWorld } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const live: KubeObject = {
@@ -70,6 +72,24 @@ describe('kube/patch', () => {
       expect(blockedBecause(await plan({ patch: { metadata: { annotations } } }))).toContain('end-protection');
     },
   );
+
+  it('takes an empty map for a value', async () => {
+    expect((await plan({ patch: { spec: { automated: {} } } })).effect).toBe('changes');
+  });
+
+  it('notes each key of a map that was not there, so that its undo leaves the keys of others', async () => {
+    const [change] = changesIn(await plan({ patch: { metadata: { annotations: { incident: '1' } } } }));
+    expect(change?.before).toEqual({ metadata: { annotations: { incident: null } } });
+  });
+
+  it.each([
+    [{ a: 1 }, undefined],
+    [{ a: 1, theirs: 2 }, 'the undo would also remove spec.made.theirs, which this step did not write'],
+  ])('is not undone where others have written into a map that it made: %j', async (made, expected) => {
+    const [change] = changesIn(await plan({ patch: { spec: { made: { a: 1 } } } }));
+    const world = stillWorld({ objects: [{ ...live, spec: { replicas: 3, made } }] });
+    expect(change && (await patchKind.writtenSince?.(change, world))).toBe(expected);
+  });
 
   it('asks `expect` instead, where one is given; a missing key is "not so"', async () => {
     const patch = { spec: { replicas: 5 } };
