@@ -29,7 +29,12 @@ describe('a program that keeps a claim acts on more than its custom resource', (
     ['its set gets another image', [set], {}, patching(set, { spec: running('db:2') })],
     ['settings that it has made change', [set, settings], {}, patching(settings, { data: { keep: 'no' } })],
     ['the namespace loses a label', [namespace], GENERATED, patching(namespace, NO_LABEL)],
-    ['the namespace gets a label', [namespace, set], {}, patching(namespace, { metadata: { labels: { ttl: '1h' } } })],
+    [
+      'the namespace gets a label',
+      [namespace, set],
+      {},
+      patching(namespace, { metadata: { labels: { 'janitor.example.com/ttl': '1h' } } }),
+    ],
     ['what it made the claim for loses a label', [trigger], GENERATED, patching(trigger, NO_LABEL)],
     ['what it made the claim for goes', [trigger], GENERATED, deleting(trigger)],
     ['it is upgraded', [operator, set], {}, patching(operator, { spec: running('strimzi/operator:0.30.0') })],
@@ -58,8 +63,24 @@ describe('a program that keeps a claim acts on more than its custom resource', (
   });
 
   const plain = make('apps/v1 StatefulSet shop/db', { spec });
+  const controller = make('apps/v1 Deployment shop/sets', {
+    spec: running('argoproj/argocd:3'),
+    owners: [make('argoproj.io/v1beta1 ArgoCD shop/argocd')],
+  });
   const web = make('apps/v1 Deployment tools/web', { spec: running('nginx:1') });
   test.each<[string, KubeObject[], Like, Change]>([
+    [
+      'a controller of Argo CD that an operator has installed is stopped',
+      [controller],
+      { labels: { 'argocd.argoproj.io/instance': 'a' } },
+      scaling(controller, 1, 0),
+    ],
+    [
+      'the namespace gets a plain label',
+      [namespace, set],
+      {},
+      patching(namespace, { metadata: { labels: { incident: '1' } } }),
+    ],
     ['a set without an owner is scaled', [plain], {}, scaling(plain, 3, 1)],
     [
       'a namespace with claims of Helm loses a label',
@@ -133,6 +154,22 @@ describe('a custom resource reaches further than it says', () => {
     expect(after([...objects, ...claimed('data-db-0', 'Retain', like)], change)).toEqual([]);
   });
 
+  test('not to a claim with the label of a company', () => {
+    const labels = { 'acme.com/cost-center': '7' };
+    expect(after([install, ...claimed('data-db-0', 'Delete', { labels })], deleting(install))).toEqual([]);
+  });
+
+  test.each([
+    [true, ['KafkaTopic team/orders: unknown, maybe']],
+    [false, []],
+  ])('Argo CD goes on, and lists a topic for pruning: %s', (requiresPruning, expected) => {
+    const topic = { group: 'kafka.strimzi.io', version: 'v1', kind: 'KafkaTopic', namespace: 'team', name: 'orders' };
+    const off = application({ spec: { syncPolicy: {} }, resources: [{ ...topic, requiresPruning }] });
+    expect(after([off], patching(off, { spec: { syncPolicy: prune } }))).toEqual(expected);
+    const on = application({ resources: [topic] });
+    expect(after([on], patching(on, { spec: { source: { path: 'other' } } }))).toHaveLength(1);
+  });
+
   test('not to a claim that nothing ties to a program, nor to that of another custom resource', () => {
     expect(after([install, below, ...claimed('data-db-0', 'Delete')], deleting(install))).toEqual([]);
     expect(after([install, set, ...claimed('data-db-0', 'Delete', KAPP)], deleting(install))).toEqual([]);
@@ -147,6 +184,11 @@ describe('a custom resource reaches further than it says', () => {
     ['objectbucket.io/v1alpha1 ObjectBucketClaim shop/a', {}, 1],
     ['external-secrets.io/v1 ExternalSecret shop/a', generator, 1],
     ['external-secrets.io/v1 ExternalSecret shop/a', { dataFrom: [{ extract: { key: 'a' } }] }, 0],
+    [
+      'external-secrets.io/v1 ExternalSecret shop/a',
+      { dataFrom: [{ sourceRef: { generatorRef: { kind: 'ECRAuthorizationToken' } } }] },
+      0,
+    ],
     ['example.com/v1 Dashboard shop/a', {}, 0],
   ])('%s with %j goes: %i doubts about data that is on no claim', (what, fields, count) => {
     const object = make(what, { spec: fields });

@@ -34,6 +34,7 @@ import {
   type Managed,
 } from './argocd-resources.ts';
 import { ownerless } from './argocd-ownerless.ts';
+import { outsideOf } from './outside-data.ts';
 
 export const ARGO = 'argoproj.io';
 
@@ -175,10 +176,11 @@ function isMissingIn(application: Thing, thing: Thing): boolean {
 function deleted(application: Thing, view: ClusterView): Reaction[] {
   if (!cascades(application)) return [];
   const through = `${nameOf(application)} deletes what it deployed when it is deleted`;
-  return managedBy(application, view).flatMap((one) =>
+  const own = managedBy(application, view).flatMap((one) =>
     // a definition would take all of its objects along: Argo CD leaves it
     one.kind === 'CustomResourceDefinition' || isKept(one.thing, 'Delete') ? [] : [reactionOf(one, through)],
   );
+  return [...own, ...outsideOf(application, 'all', through)];
 }
 
 /** All of them: a lesser consequence must not hide a loss. */
@@ -336,13 +338,12 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
   const why = known
     ? 'it: it is not in its source'
     : 'whatever its source does not have now, and nobody has compared that';
+  const through = `${nameOf(application)} prunes ${why}`;
   return managedBy(application, view)
     .filter(({ thing, prunable }) => !isKept(thing, 'Prune') && (prunable || !known))
-    .map((one) => ({
-      ...reactionOf(one, `${nameOf(application)} prunes ${why}`),
-      ...(!known && { may: true as const }),
-    }))
-    .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one));
+    .map((one) => ({ ...reactionOf(one, through), ...(!known && { may: true as const }) }))
+    .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one))
+    .concat(outsideOf(application, known ? 'prunable' : 'all', through));
 }
 
 /** To delete the object of a Backup leaves its files and snapshots (velero docs: backup-reference, "Deleting Backups"). */

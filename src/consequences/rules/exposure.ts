@@ -141,7 +141,7 @@ function bindingOpenings(binding: unknown): string[] {
   if (everybody.length > 0) return [`everybody gets the role ${role} (${everybody.join(', ')})`];
   if (textAt(binding, 'kind') === 'ClusterRoleBinding' && ['admin', 'edit'].includes(role))
     return [`${subjects.join(', ')} may read Secrets and delete claims in every namespace (role ${role})`];
-  if (role.startsWith('system:controller:') && !ADMINISTRATOR.has(role))
+  if (/^system:(?:controller:|kube-|node$)/.test(role) && !ADMINISTRATOR.has(role))
     return [`${subjects.join(', ')} may do what a controller of Kubernetes does (role ${role})`];
   return ADMINISTRATOR.has(role) ? [`${subjects.join(', ')} may do everything (role ${role})`] : [];
 }
@@ -202,7 +202,10 @@ const TO_MORE: Readonly<Record<string, string>> = {
 function mappedOpenings({ metadata, data }: Thing['object']): string[] {
   const role = metadata.name === 'argocd-rbac-cm' ? (textAt(data, 'policy.default') ?? '') : '';
   if (!['', 'role:readonly', 'role:none'].includes(role)) return [`each user of Argo CD gets ${role}`];
-  if (textAt(data, 'users.anonymous.enabled') === 'true') return ['everybody may use Argo CD without a login'];
+  if (metadata.name === 'argocd-rbac-cm' && /g, *role:\w+, *role:admin/.test(JSON.stringify(data ?? {})))
+    return ['everybody with a role of Argo CD becomes its administrator'];
+  if (['users.anonymous.enabled', 'server.disable.auth'].some((key) => textAt(data, key) === 'true'))
+    return ['everybody may use Argo CD without a login'];
   if (metadata.namespace !== 'kube-system' || metadata.name !== 'aws-auth') return [];
   const isAdministrator = JSON.stringify(data ?? {}).includes('system:masters');
   return [`it says who of AWS gets in${isAdministrator ? ', some as administrators' : ''}`];

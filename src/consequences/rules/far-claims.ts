@@ -19,11 +19,16 @@ export function farClaimsOf(resources: readonly Thing[], view: ClusterView): Thi
   const namespaces = view.ofKind('', 'Namespace').filter((one) => acting.some((each) => standsFor(each, one)));
   const places = new Set(namespaces.map(({ object }) => object.metadata.name));
   const claims = view.ofKind('', 'PersistentVolumeClaim').filter(({ endpoint }) => endpoint === first.endpoint);
+  const sites = new Set(acting.map(({ object }) => siteOf(groupOf(object.apiVersion))));
   const isLabelled = (claim: Thing): boolean =>
-    programsIn(claim.object.metadata.labels).some((domain) => !HARMLESS.test(domain)) &&
+    programsIn(claim.object.metadata.labels).some((domain) => DEPLOYS.test(domain) || sites.has(siteOf(domain))) &&
     [claim, ...setsWith(claim, view)].every((one) => customOwnersOf(one).length === 0);
   return [...claims.filter(({ object }) => places.has(object.metadata.namespace ?? '')), ...claims.filter(isLabelled)];
 }
+
+/** Programs that deploy, by the labels that they write: Carvel, Fleet, Config Sync, Timoni, kro, Open Cluster Management, Sveltos, KubeVela, Kluctl, Karmada. */
+const DEPLOYS =
+  /(?:^|\.)(?:k14s\.io|cattle\.io|gke\.io|timoni\.sh|kro\.run|open-cluster-management\.io|projectsveltos\.io|oam\.dev|kluctl\.io|karmada\.io)$/;
 
 /** The namespace has a mark of the resource's program, and has its name, or names it in that mark. */
 function standsFor({ object: resource }: Thing, { object: { metadata } }: Thing): boolean {

@@ -5,7 +5,8 @@ import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, isSuspended, keyOf, nameOf, type Thing } from '../thing.ts';
-import { doubtElsewhere } from './flux-elsewhere.ts';
+import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
+import { outsideAmong } from './outside-data.ts';
 import {
   dependentsOf,
   deployedByFlux,
@@ -201,6 +202,7 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
     ...[...new Set([was, is])].flatMap((one) => mayLose(one, 'nobody can tell what its source holds now', view)),
     ...hooksOf(is, view),
     ...own.map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const })),
+    ...(prunes(is) && isOther(was, is) ? outsideAmong(inventoryOf(was), `${nameOf(is)} ${what}`) : []),
     ...throughChildren(is, view),
   ];
 }
@@ -236,6 +238,7 @@ function deleted(was: Thing, view: ClusterView): Reaction[] {
   return [
     ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),
     ...doubtElsewhere(was, what),
+    ...outsideAmong(inventoryOf(was), `${nameOf(was)} ${what}`),
     ...keptByHelm(was, view),
   ];
 }

@@ -7,7 +7,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
 import { lostLabels } from './safeguards.ts';
-import { RUNNERS, templateOf } from './started.ts';
+import { groupsOf, RUNNERS, templateOf } from './started.ts';
 import { membersOf, setsWith } from './stateful-set-claims.ts';
 
 /** Claims that a change puts into the hands of a program, and why: a sentence about the names of these claims. */
@@ -44,7 +44,9 @@ export function operatedAfter(
     claims.filter((one) => one.endpoint === was.endpoint && dataOf(one, view) === 'lost');
   const claims = view.ofKind('', 'PersistentVolumeClaim');
   const name = nameOf(was);
-  const inside = is && isRelabelled && was.object.kind === 'Namespace' ? claimsIn(was, claims) : [];
+  const inside = is && was.object.kind === 'Namespace' && mayBeDeselected(was, is) ? claimsIn(was, claims) : [];
+  // the rules of Argo CD and Velero judge their programs, whichever operator has installed them
+  const isOfDeployer = groupsOf(templateOf(was.object.kind, was.object)).length > 0;
   return [
     {
       claims: unkept([
@@ -53,7 +55,7 @@ export function operatedAfter(
       ]),
       why: (names) => `a program may have made ${names} for ${name} as it is now, and may delete it after this`,
     },
-    ...(isOther ? customOwnersOf(was) : []).map((owner): Operated => ({
+    ...(isOther && !isOfDeployer ? customOwnersOf(was) : []).map((owner): Operated => ({
       claims: unkept(volumesOf(owner)),
       why: (names) => `${name} belongs to ${nameOf(owner)}. What its operator then does to ${names} is not known here`,
     })),
@@ -84,6 +86,13 @@ function hasOtherContent(was: Thing, is: Thing | undefined): boolean {
 
 function labelsOf({ object }: Thing): Record<string, string> {
   return Object.fromEntries(Object.entries(object.metadata.labels ?? {}).filter(([key]) => !OWN_MARK.test(key)));
+}
+
+/** It loses a label that a program may select it by, or gets one that is for a program. */
+function mayBeDeselected(was: Thing, is: Thing): boolean {
+  const [before, after] = [labelsOf(was), labelsOf(is)];
+  const added = Object.fromEntries(Object.entries(after).filter(([key]) => !(key in before)));
+  return Object.keys(before).some((key) => before[key] !== after[key]) || programsIn(added).length > 0;
 }
 
 function claimsIn(namespace: Thing, claims: readonly Thing[]): Thing[] {
