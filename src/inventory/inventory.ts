@@ -50,19 +50,15 @@ export function inventoryOf(survey: Survey): InventoryRow[] {
     return rowOf({ pv, attachments: [], ...(cloud && { cloud }) }, claimNameOf(pv), seenIn(survey, pv, cloud));
   });
   const known = new Set(survey.volumes.flatMap(({ handle }) => handle ?? []));
-  const orphans = (survey.cloud?.volumes ?? [])
-    .filter(({ id }) => !known.has(id))
-    .map((cloud) => {
-      // another claim may have it by now, under a policy of its own
-      const pv = survey.strayed?.find(({ handle }) => ec2VolumeIdOf(handle) === cloud.id);
-      return rowOf({ cloud, attachments: [], ...(pv && { pv }) }, ownerOf(cloud) ?? '', 'none');
-    });
-  const noted = (survey.cloud?.noted ?? [])
-    .filter(({ id }) => !byId.has(id))
-    .map((cloud) => rowOf({ cloud, attachments: [] }, ownerOf(cloud) ?? '', 'none'));
+  const noted = (survey.cloud?.noted ?? []).filter(({ id }) => !byId.has(id));
+  const orphans = [...(survey.cloud?.volumes ?? []).filter(({ id }) => !known.has(id)), ...noted].map((cloud) => {
+    // another claim may have it by now, under a policy of its own
+    const pv = survey.strayed?.find(({ handle }) => ec2VolumeIdOf(handle) === cloud.id);
+    return rowOf({ cloud, attachments: [], ...(pv && { pv }) }, ownerOf(cloud) ?? '', 'none');
+  });
   // no claim of this cluster is contested by what another cluster has
   const elsewhere = (survey.cloud?.elsewhere ?? []).map((cloud) => rowOf({ cloud, attachments: [] }, '', 'none'));
-  return markContested([...rows, ...orphans, ...noted, ...elsewhere]).toSorted(byClaimThenVolume);
+  return markContested([...rows, ...orphans, ...elsewhere]).toSorted(byClaimThenVolume);
 }
 
 /** What no cloud was asked about is never certain. */

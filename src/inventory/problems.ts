@@ -1,5 +1,4 @@
 import { MOVED_TAGS, OWNER_TAGS } from '../model/owner-tags.ts';
-import type { CloudVolume } from '../ports/disks.ts';
 import { commandLine } from '../model/quote.ts';
 import { saveLine } from '../model/retain-line.ts';
 import {
@@ -11,7 +10,7 @@ import {
   type Problem,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { protectorNote } from './noted-disks.ts';
+import { noteProblems, onlyNoted } from './note-problems.ts';
 import { isClone, newClaimProblems, isNewer } from './new-volumes.ts';
 import { laterUseProblems, otherDiskProblems, otherFormatProblems } from './other-disk.ts';
 import { folderDoubt } from './node-folders.ts';
@@ -47,6 +46,7 @@ export function problemsOf(question: Question): Problem[] {
     // the object over a disk that is gone need not be kept
     ...pvProblems(own, question.sharers).filter(({ code }) => !isGone || code !== 'terminating'),
     ...cloud,
+    ...noteProblems(own, question.claim, question.survey, question.impactAt),
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
     ...laterUseProblems(own, question.claim, question.impactAt, question.survey.cloud),
@@ -77,11 +77,8 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       ? ''
       : `; ${since} made after the incident start: "newClaims: replace" in the step sets those aside`;
   };
-  const noted =
-    survey.cloud?.noted?.filter(
-      (disk) => disk.madeFor.namespace === claim.namespace && disk.madeFor.name === claim.name,
-    ) ?? [];
-  if (!first && noted.length > 0 && claim.chosen === undefined) return [onlyNoted(noted, name)];
+  const noted = first ? undefined : onlyNoted(claim, survey);
+  if (noted) return [noted];
   if (!first && setAside.length > 0)
     return [
       {
@@ -125,14 +122,6 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
       text: `EC2 volume ${(named ?? first).cloud?.id ?? '?'} has the tags of claim ${name}, but ${whyNot(named ?? first, survey)}`,
     },
   ];
-}
-
-function onlyNoted(disks: readonly CloudVolume[], claim: string): Problem {
-  return {
-    code: 'no-volume',
-    text: `no PersistentVolume is left of claim ${claim}. drctl has seen it on ${disks.map((disk) => `${disk.id}${protectorNote(disk)}`).join(' and ')}`,
-    next: disks.map(({ id }) => `if ${id} is of this cluster and has the data: --choose ${claim}=${id}`),
-  };
 }
 
 /** A restore into another namespace, as for a test, gives the new disk the tags of the original. A disk that the other claim got only after the incident start may be the original itself. */

@@ -44,7 +44,7 @@ export interface CloudFacts {
   readonly elsewhere?: readonly CloudVolume[];
   /** Those count as another cluster's only because the volumes of this one name no cluster. */
   readonly isNameless?: true;
-  /** Disks without a PersistentVolume that only a note of `ebs/mark` ties to a claim in scope. No claim gets one unless a person names it. */
+  /** Disks that no PersistentVolume, only a note of `ebs/mark`, ties to a claim in scope. No claim gets one unless a person names it. */
   readonly noted?: readonly CloudVolume[];
   /** Ids of those volumes of which nothing tells that they are this cluster's. */
   readonly unclear?: readonly string[];
@@ -90,7 +90,7 @@ export async function survey(world: ReadWorld, scope: SurveyScope): Promise<Surv
   const chosen = pvs.filter((pv) => scope.chosen?.some((one) => namesOfVolume(pv).includes(one)));
   const cloud = await cloudFacts(world, { pvs, claims }, [...volumes, ...chosen], scope);
   const names = new Set(volumes.map((volume) => volume.name));
-  const disks = new Set(cloud?.volumes.map(({ id }) => id));
+  const disks = new Set([...(cloud?.volumes ?? []), ...(cloud?.noted ?? [])].map(({ id }) => id));
   // where no cloud tells whose it was, one without a claim may be anybody's
   const free = pvs.filter(({ claim, handle }) => !claim && ec2VolumeIdOf(handle) === undefined);
   const beside = new Set([...withSharers(pvs, chosen), ...free].map(({ name }) => name));
@@ -144,9 +144,13 @@ async function cloudFacts(
       }),
       notedDisksIn(world.cloud),
     ]);
-    const used = new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
+    const tied = new Set(
+      pvs.map(({ handle, claim }) => `${ec2VolumeIdOf(handle) ?? ''} ${claim?.namespace ?? ''}/${claim?.name ?? ''}`),
+    );
     const noted = allNoted.filter(
-      ({ id, madeFor }) => !used.has(id) && (scope.namespace ?? madeFor.namespace) === madeFor.namespace,
+      ({ id, madeFor }) =>
+        !tied.has(`${id} ${madeFor.namespace ?? ''}/${madeFor.name ?? ''}`) &&
+        (scope.namespace ?? madeFor.namespace) === madeFor.namespace,
     );
     const ownedBy = (is: Disk['owner']['is']) =>
       disks.filter(({ owner }) => owner.is === is).map(({ volume }) => volume);

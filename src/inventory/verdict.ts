@@ -3,6 +3,7 @@ import { isMadeAfter, LATELY } from './lately.ts';
 import type { InventoryRow } from './inventory.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import type { Survey } from './survey.ts';
+import { notedClaimOf } from './noted-disks.ts';
 
 /** What somebody who has lost data wants to know of a disk. */
 export type DiskState = 'has the data' | 'new' | 'missing' | "another cluster's" | 'in doubt';
@@ -69,6 +70,9 @@ export function verdictsOf(
     if (others > 0) return { state: 'in doubt', because: `one of ${others + 1} for this claim${hint}` };
     if (taggedOwner !== '-' && claim !== '' && taggedOwner !== claim)
       return { state: 'in doubt', because: `made for ${taggedOwner}` };
+    const seen = notedClaimOf(disk);
+    if (seen && claim !== '' && claim !== `${seen.namespace}/${seen.name}`)
+      return { state: 'in doubt', because: `drctl has seen claim ${seen.namespace}/${seen.name} on it` };
     if (unclear.has(volume) && disk.clusters.length > 0)
       return { state: 'in doubt', because: `made for cluster ${disk.clusters.join(' and ')}` };
     if (later) return { state: 'in doubt', because: `${later.id} is of a later one` };

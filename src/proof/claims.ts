@@ -22,6 +22,7 @@ import {
   isYoung,
 } from './ground.ts';
 import { afterEarlierVolume } from './late-start.ts';
+import { againstNotes } from './against-notes.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -129,7 +130,12 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
   const disk = at.disks?.get(id ?? '');
   const later = found.text === OLD ? (besideLater(claim, pv, at) ?? afterEarlierVolume(claim, pv, at)) : undefined;
-  return ofAnotherLife(claim, pv, at) ?? later ?? (disk && besideSnapshot(claim, disk, at)) ?? found;
+  return (
+    ofAnotherLife(claim, pv, at) ??
+    later ??
+    (disk && (besideSnapshot(claim, disk, at) ?? againstNotes(claim, disk, at))) ??
+    found
+  );
 }
 
 /** An old volume is not the claim's own only because the two are bound now. */

@@ -63,6 +63,12 @@ describe('a gate with checkData', () => {
     expect(bench.world.boxes.has('open')).toBe(false);
   });
 
+  it('says so where no step has recovered anything that it could look at', async () => {
+    const alone = new Bench(runbookOf({ q: { open: { gate } } }));
+    const result = await alone.run({ prover: finding(), standing, script: () => 'nobody' });
+    expect(result.state.openQuestions[0]?.question.text).toContain('has looked at no claim');
+  });
+
   it('takes a yes for no proof', async () => {
     const prover: Prover = () => Promise.resolve([EMPTY]);
     const bench = new Bench(runbook);

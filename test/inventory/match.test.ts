@@ -32,6 +32,34 @@ it('offers a disk on which drctl has noted the claim, with the target of that ru
   expect(match?.problems[0]?.next?.join()).toContain('--choose shop/data-kafka-0=vol-7');
 });
 
+describe('the note of the last claim', () => {
+  const codes = async (still: Still, more = {}) =>
+    matchVolumes(await surveyOf({ ...still, objects: [...(still.objects ?? []), nodeObject()] }), [
+      { ...claim, ...more },
+    ])[0]?.problems.map(({ code }) => code);
+  const noted = (id: string) => ec2Volume(id, { tags: { 'drctl/last-claim': 'shop/data-kafka-0' } });
+
+  it('stops a disk on which another claim was seen, also a chosen one', async () => {
+    const volumes = [ec2VolumeFor('vol-0', 'data-kafka-0', {}, { 'drctl/last-claim': 'blog/data' })];
+    expect(await codes({ objects: [pvObject()], volumes })).toEqual(['owner']);
+    expect(await codes({ objects: [pvObject()], volumes }, { chosen: 'vol-0' })).toEqual(['owner']);
+  });
+
+  it('is a rival of the tagged disk, until a person chooses', async () => {
+    const still = { objects: [pvObject()], volumes: [ec2Volume(), noted('vol-7')] };
+    expect(await codes(still)).toEqual(['two-volumes']);
+    expect(await codes(still, { chosen: 'vol-0' })).toEqual([]);
+  });
+
+  it.each([undefined, 'default/look'])(
+    'counts where the PersistentVolume on that disk is for claim %s',
+    async (user) => {
+      const still = { objects: [pvObject({ claim: user, handle: 'vol-7' })], volumes: [noted('vol-7')] };
+      expect(matchVolumes(await surveyOf(still), [claim])[0]?.problems[0]?.text).toContain('has seen it on vol-7');
+    },
+  );
+});
+
 describe('a survey', () => {
   it('holds the volumes of the namespace, and every other object over one of them', async () => {
     const objects = [

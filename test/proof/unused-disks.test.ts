@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { AUTO_MODE_EBS } from '../../src/inventory/volume-handle.ts';
 import { AUTO_MODE_TAG } from '../../src/model/owner-tags.ts';
 import { claimObject, nodeObject, pvObject } from '../inventory/objects.ts';
-import { AFTER, BEFORE, claim, disk, look, readyPod, wrongIn } from './shop.ts';
+import { AFTER, BEFORE, claim, disk, look, OWN_TAGS, readyPod, WELL, wrongIn } from './shop.ts';
 
 describe.each([
   ['elasticsearch.k8s.elastic.co/v1', 'Elasticsearch', 'elasticsearch-data-db-es-b-0', 'elasticsearch-data-db-es-a-0'],
@@ -104,4 +104,24 @@ it.each([
   const text = JSON.stringify({ apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata: { name: 'db' } });
   const found = await look({ objects, files: [{ path: '/m/db.yaml', text }] }, ['/m']);
   expect(found.filter(({ exchanged }) => exchanged?.includes('runs without db-3'))).toHaveLength(count);
+});
+
+it.each([
+  [
+    'its disk names another claim',
+    [disk('vol-0', { tags: { ...OWN_TAGS, 'drctl/last-claim': 'blog/data-db-0' } })],
+    'seen claim blog/data-db-0',
+  ],
+  [
+    'an older disk names the claim',
+    [
+      disk('vol-0', { tags: OWN_TAGS }),
+      disk('vol-7', { createTime: '2025-01-01T00:00:00Z', tags: { 'drctl/last-claim': 'shop/data-db-0' } }),
+    ],
+    'seen it on vol-7',
+  ],
+])('a claim is in doubt where the note on %s, until a person chooses', async (_, volumes, text) => {
+  expect(wrongIn(await look({ ...WELL, volumes })).join()).toContain(text);
+  const chosen = { chosen: ['shop/data-db-0'], choices: { 'shop/data-db-0': 'vol-0' } };
+  expect(wrongIn(await look({ ...WELL, volumes }, [], chosen))).toEqual([]);
 });

@@ -21,7 +21,7 @@ export function diskReads(namespace: string, moreKinds: readonly string[] = []):
 }
 
 /**
- * The disks of the namespace, and those without a PersistentVolume on which a run on this target has noted one of its claims.
+ * The disks of the namespace, and those without a claim on which a run on this target has noted one of its claims.
  * That run has seen them in this cluster. `only` limits them to these ids.
  */
 export async function disksToProtect(
@@ -47,7 +47,7 @@ export async function disksToProtect(
 
 async function unusedDisks(ids: readonly string[], world: ReadWorld, { endpoint }: Situation): Promise<Disk[]> {
   const pvs = await world.kube(endpoint).facts('v1', 'PersistentVolume', {}, pvFactsOf);
-  const used = new Set(pvs.map(({ handle }) => ec2VolumeIdOf(handle)));
+  const used = new Set(pvs.flatMap(({ handle, claim }) => (claim ? ec2VolumeIdOf(handle) : [])));
   const volumes = await world.cloud.volumes({ ids });
   return volumes.flatMap((volume) =>
     isThere(volume) && !used.has(volume.id) ? { volume, owner: { is: 'target' } } : [],

@@ -5,6 +5,8 @@ import { commandLine } from '../../model/quote.ts';
 import { sourcesOf } from '../../inventory/copies.ts';
 import { snapshotsOfNamespace, type Disk, type NamespaceDisks } from '../../inventory/disks.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { notedClaimOf } from '../../inventory/noted-disks.ts';
+import { claimIn } from '../../inventory/strays.ts';
 import { HOLD_TAG, LAST_CLAIM_TAG } from '../../model/owner-tags.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -94,10 +96,8 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const home = new Map(near.filter(({ pv }) => pv?.phase === 'Bound').map((disk) => [claimOf(disk), disk.volume]));
   // a copy does not have what was written after its snapshot
   const isAhead = ({ volume, pv }: Disk): boolean => pv?.phase !== 'Bound' && copied.includes(volume.id);
-  // somebody looks at it from another namespace: its own claim is not back on it
-  const isLent = ({ pv }: Disk): boolean =>
-    (pv?.claim?.namespace ?? given.namespace) !== given.namespace && pv?.movedFrom === undefined;
-  const isFree = (disk: Disk): boolean => isOver(disk, home.get(claimOf(disk))) && !isAhead(disk) && !isLent(disk);
+  const isFree = (disk: Disk): boolean =>
+    isOver(disk, home.get(claimOf(disk))) && !isAhead(disk) && !isLent(disk, given.namespace);
   const wrong = tagged.filter((disk) => isHold || isFree(disk));
   const off = isHold ? wrong : wrong.filter((disk) => mayLetGo(disk, situation));
   const others = wrong.length - off.length;
@@ -174,13 +174,21 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
   return `NOT tagged, since nobody can tell its cluster: ${names}. ${each}If it is yours, and has no snapshot yet: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', first])}`;
 }
 
-/** `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. */
+/**
+ * `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. Nor
+ * does an older one that nothing ties to a claim: Kubernetes gives out any volume that is free.
+ */
 function isOver({ volume }: Disk, used: Disk['volume'] | undefined): boolean {
-  return (
-    used !== undefined &&
-    (![undefined, volume.snapshotId].includes(used.snapshotId) ||
-      Date.parse(used.createTime) <= Date.parse(volume.createTime))
-  );
+  if (!used) return false;
+  if (![undefined, volume.snapshotId].includes(used.snapshotId)) return true;
+  return (tagOf(used) ?? claimIn(used)) !== undefined && Date.parse(used.createTime) <= Date.parse(volume.createTime);
+}
+
+/** Somebody looks at it from another namespace: its own claim is not back on it. That holds whichever of the two namespaces the step is for. */
+function isLent({ pv, volume }: Disk, namespace: string): boolean {
+  if (!pv?.claim || pv.movedFrom !== undefined) return false;
+  const homes = [notedClaimOf(volume), claimIn(volume)].flatMap((one) => one?.namespace ?? []);
+  return pv.claim.namespace !== namespace || (homes.length > 0 && !homes.includes(namespace));
 }
 
 /** No one takes a volume that was just restored for a leftover, unless it has lost its claim again. */

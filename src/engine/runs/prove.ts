@@ -52,9 +52,13 @@ export async function prove(context: Parts, prover: Prover, blobs: Blobs): Promi
  */
 export async function doubtsAboutData(context: Parts, prover: Prover, blobs: Blobs): Promise<Finding[]> {
   const recovered = await recoveredIn(context.recorder.state, context, blobs, { withSkipped: true });
-  const findings = recovered ? await prover({ ...recovered, onlyData: true }, context.planning.world) : [];
+  if (!recovered) return [{ state: 'unseen', text: NOTHING_TO_CHECK }];
+  const findings = await prover({ ...recovered, onlyData: true }, context.planning.world);
   return worstFirst(findings).filter(({ state }) => state !== 'ok');
 }
+
+const NOTHING_TO_CHECK =
+  'No earlier step of this run has recovered a namespace, so checkData has looked at no claim. See them: drctl volumes';
 
 /** By the steps that have ended, but for those that were left out, unless `withSkipped`. */
 export async function recoveredIn(

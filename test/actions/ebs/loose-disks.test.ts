@@ -38,6 +38,16 @@ describe('a disk whose tags do not name its claim', () => {
     expect(JSON.stringify(changesIn(planned))).toContain('"drctl/last-claim":"shop/data-kafka-0"');
   });
 
+  it('gets a snapshot once its PersistentVolume has lost its claimRef', async () => {
+    const objects = [pvObject({ claim: undefined, phase: 'Available' })];
+    const planned = await planIn(
+      ebsSnapshot,
+      { namespace: 'shop' },
+      { objects, volumes: [ec2Volume('vol-0', { tags: HELD })] },
+    );
+    expect(changesIn(planned)).toMatchObject([{ kind: 'ec2/create-snapshot' }]);
+  });
+
   it('gets a new note when another claim is on it, unless that came after the incident start', async () => {
     const objects = [pvObject({ claim: 'shop/media', phase: 'Bound', phaseSince: '2026-11-20T11:00:00Z' })];
     const world = { objects, volumes: [ec2Volume('vol-0', { tags: HELD })] };
@@ -121,4 +131,30 @@ it('ebs/mark does not warn of a test copy beside the original', async () => {
   const objects = [pvObject({ phase: 'Bound' }), pvObject({ ...copy, phase: 'Bound' })];
   const volumes = [ec2Volume(), ec2VolumeFor('vol-1', 'data-kafka-0', { snapshotId: 'snap-1' })];
   expect((await mark({ objects, volumes })).mind).toBeUndefined();
+});
+
+it.each<[string, Still, string]>([
+  [
+    'a claim of another namespace only looks at it',
+    {
+      objects: [pvObject({ claim: 'shop/look', phase: 'Bound' })],
+      volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/last-claim': 'blog/data' } })],
+    },
+    'vol-0',
+  ],
+  [
+    'its claim has got an older volume that was free',
+    {
+      objects: [pvObject(), pvObject({ name: 'spare', handle: 'vol-1', phase: 'Bound' })],
+      volumes: [
+        ec2VolumeFor('vol-0', 'data-kafka-0', {}, HELD),
+        ec2Volume('vol-1', { createTime: '2020-01-01T00:00:00Z', tags: {} }),
+      ],
+    },
+    'vol-0',
+  ],
+])('a disk keeps its do-not-delete tag where %s', async (_, world, id) => {
+  const planned = await mark(world, 'released');
+  expect(planned.effect).toBe('satisfied');
+  expect(planned.mind).toContain(id);
 });

@@ -69,7 +69,12 @@ describe('ebs/mark', () => {
   it.each([
     ['an empty disk that was made later', { createTime: '2026-11-20T10:30:00Z' }, []],
     ['a disk from a snapshot', { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' }, ['vol-9']],
-    ['an older disk', { createTime: '2025-01-01T00:00:00Z' }, ['vol-9']],
+    [
+      'an older disk that was protected',
+      { createTime: '2025-01-01T00:00:00Z', tags: { 'drctl/do-not-delete': 'x' } },
+      ['vol-0', 'vol-9'],
+    ],
+    ['an older disk of which nothing is known', { createTime: '2025-01-01T00:00:00Z' }, []],
   ])('judges the tag of an unused volume whose claim is on %s', async (_, used, released) => {
     const unused = pvObject({ name: 'pv-9', claim: 'shop/data-0', handle: 'vol-9' });
     const volumes = [volume('vol-0', used), volume('vol-1'), volume('vol-9', { tags: { 'drctl/do-not-delete': 'x' } })];

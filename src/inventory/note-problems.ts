@@ -1,0 +1,56 @@
+import { LAST_CLAIM_TAG } from '../model/owner-tags.ts';
+import type { CloudVolume } from '../ports/disks.ts';
+import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
+import { isMadeAfter } from './lately.ts';
+import { notedClaimOf, protectorNote } from './noted-disks.ts';
+import type { Survey } from './survey.ts';
+
+/** The note of `ebs/mark` never decides which disk a claim gets. But no claim gets a disk against it, unless a person says so. */
+export function noteProblems(
+  { pv, cloud }: OwnVolume,
+  claim: ExpectedClaim,
+  survey: Survey,
+  impactAt?: string,
+): Problem[] {
+  const name = `${claim.namespace}/${claim.name}`;
+  const seen = cloud && notedClaimOf(cloud);
+  const other = seen && `${seen.namespace}/${seen.name}`;
+  // as with the tags of the driver, a person may name a disk of the same namespace: the claim had another name before
+  const isRenamed = other === claim.from || (claim.chosen !== undefined && seen?.namespace === claim.namespace);
+  if (cloud && other !== undefined && other !== name && !isRenamed) {
+    const text = `drctl has seen claim ${other} on EC2 volume ${cloud.id}, not ${name} (tag ${LAST_CLAIM_TAG})`;
+    return [{ code: 'owner', text: `${text}${protectorNote(cloud)}` }];
+  }
+  const rivals = notedFor(claim, survey).filter(
+    ({ id, createTime }) => id !== cloud?.id && !isMadeAfter(createTime, impactAt),
+  );
+  if (rivals.length === 0 || claim.chosen !== undefined) return [];
+  const own = cloud?.id ?? pv.name;
+  return [
+    {
+      code: 'two-volumes',
+      text: `${own} answers to ${name}, but ${seenText(rivals)}`,
+      next: [...choicesOf(rivals, name), `if ${own} has the data: --choose ${name}=${own}`],
+    },
+  ];
+}
+
+/** Where nothing but such a note is left of the claim. */
+export function onlyNoted(claim: ExpectedClaim, survey: Survey): Problem | undefined {
+  const [name, disks] = [`${claim.namespace}/${claim.name}`, notedFor(claim, survey)];
+  if (disks.length === 0 || claim.chosen !== undefined) return undefined;
+  const text = `no PersistentVolume names claim ${name}, but ${seenText(disks)}`;
+  return { code: 'no-volume', text, next: choicesOf(disks, name) };
+}
+
+function notedFor({ namespace, name }: ExpectedClaim, { cloud }: Survey): CloudVolume[] {
+  return cloud?.noted?.filter(({ madeFor }) => madeFor.namespace === namespace && madeFor.name === name) ?? [];
+}
+
+function seenText(disks: readonly CloudVolume[]): string {
+  return `drctl has seen it on ${disks.map((disk) => `${disk.id}${protectorNote(disk)}`).join(' and ')}`;
+}
+
+function choicesOf(disks: readonly CloudVolume[], claim: string): string[] {
+  return disks.map(({ id }) => `if ${id} is of this cluster and has the data: --choose ${claim}=${id}`);
+}
