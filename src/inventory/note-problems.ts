@@ -1,13 +1,12 @@
-import { LAST_CLAIM_TAG } from '../model/owner-tags.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
+import type { Candidate, ExpectedClaim, Problem } from './candidate.ts';
 import { isMadeAfter } from './lately.ts';
 import { notedClaimOf, protectorNote } from './noted-disks.ts';
 import type { Survey } from './survey.ts';
 
 /** The note of `ebs/mark` never decides which disk a claim gets. But no claim gets a disk against it, unless a person says so. */
 export function noteProblems(
-  { pv, cloud }: OwnVolume,
+  { pv, cloud }: Pick<Candidate, 'pv' | 'cloud'>,
   claim: ExpectedClaim,
   survey: Survey,
   impactAt?: string,
@@ -18,14 +17,14 @@ export function noteProblems(
   // as with the tags of the driver, a person may name a disk of the same namespace: the claim had another name before
   const isRenamed = other === claim.from || (claim.chosen !== undefined && seen?.namespace === claim.namespace);
   if (cloud && other !== undefined && other !== name && !isRenamed) {
-    const text = `drctl has seen claim ${other} on EC2 volume ${cloud.id}, not ${name} (tag ${LAST_CLAIM_TAG})`;
-    return [{ code: 'owner', text: `${text}${protectorNote(cloud)}` }];
+    const text = `drctl has seen claim ${other}, not ${name}, on EC2 volume ${cloud.id}${protectorNote(cloud)}`;
+    return [{ code: 'owner', text }];
   }
   const rivals = notedFor(claim, survey).filter(
     ({ id, createTime }) => id !== cloud?.id && !isMadeAfter(createTime, impactAt),
   );
   if (rivals.length === 0 || claim.chosen !== undefined) return [];
-  const own = cloud?.id ?? pv.name;
+  const own = cloud?.id ?? pv?.name ?? '';
   return [
     {
       code: 'two-volumes',

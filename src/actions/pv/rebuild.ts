@@ -22,6 +22,7 @@ import { isOwnCopy, rehearsedText } from '../ebs/own-copies.ts';
 import { mindOf } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
+import { blockedByNote } from './noted-otherwise.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { dumpedMembers } from './dumped-members.ts';
 import { otherDriverText, otherPolicyText, rebuiltAmong, unclaimedText, unseenText } from './dump-notes.ts';
@@ -223,7 +224,9 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     return { effect: 'satisfied', because: `no disk of ${given.namespace} waits for a PersistentVolume`, ...notes };
   // a claim that is Pending takes its volume at once, before pv/rebind has looked
   const stop =
-    blockedByLife(seen.used, situation) ?? blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation);
+    blockedByLife(seen.used, situation) ??
+    blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation) ??
+    blockedByNote(found, seen.survey, situation);
   if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found)];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { Situation } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { claimObject, ec2Snapshot, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2Snapshot, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 import type { Ec2Volume } from '../../inventory/still-world.ts';
 
@@ -272,4 +272,19 @@ describe('pv/rebuild: what nobody says is asked', () => {
 it('warns in a note, which no screen leaves out, that a disk may be of another cluster', async () => {
   const situation = { cluster: { uid: 'u', servers: [], hasArgocd: false } };
   expect(await planFor({ situation })).toMatchObject({ mind: expect.stringContaining('would be written over') });
+});
+
+it.each([
+  [
+    'its disk names another claim',
+    [ec2VolumeFor('vol-0', LOST, {}, { 'drctl/last-claim': 'blog/data' })],
+    'claim blog/data',
+  ],
+  [
+    'another disk names the claim',
+    [ec2VolumeFor('vol-0', LOST), ec2Volume('vol-7', { tags: { 'drctl/last-claim': `shop/${LOST}` } })],
+    'seen it on vol-7',
+  ],
+])('makes no PersistentVolume where the note on %s', async (_, disks, text) => {
+  expect(blockedBecause(await planFor({ disks }))).toContain(text);
 });
