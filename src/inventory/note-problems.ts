@@ -42,8 +42,23 @@ export function onlyNoted(claim: ExpectedClaim, survey: Survey): Problem | undef
   return { code: 'no-volume', text, next: choicesOf(disks, name) };
 }
 
-function notedFor({ namespace, name }: ExpectedClaim, { cloud }: Survey): CloudVolume[] {
-  return cloud?.noted?.filter(({ madeFor }) => madeFor.namespace === namespace && madeFor.name === name) ?? [];
+/** Each of ten thousand claims asks. */
+const BY_CLAIM = new WeakMap<Survey, ReadonlyMap<string, readonly CloudVolume[]>>();
+
+function notedFor({ namespace, name }: ExpectedClaim, survey: Survey): readonly CloudVolume[] {
+  const known = BY_CLAIM.get(survey) ?? byClaim(survey);
+  BY_CLAIM.set(survey, known);
+  return known.get(`${namespace}/${name}`) ?? [];
+}
+
+/** Another cluster of the account may have a claim of the same name. A disk with a cluster tag is that one's if the survey says so, or if it is on a machine that is not our node. */
+function byClaim({ cloud, nodes }: Survey): Map<string, CloudVolume[]> {
+  const theirs = new Set(cloud?.elsewhere?.map(({ id }) => id));
+  const ours = new Set(nodes.map(({ instance }) => instance));
+  const isOthers = ({ id, attachments, clusters }: CloudVolume): boolean =>
+    theirs.has(id) || (clusters.length > 0 && attachments.some(({ instance }) => !ours.has(instance)));
+  const noted = (cloud?.noted ?? []).filter((one) => !isOthers(one));
+  return Map.groupBy(noted, ({ madeFor }) => `${madeFor.namespace ?? ''}/${madeFor.name ?? ''}`);
 }
 
 function seenText(disks: readonly CloudVolume[]): string {

@@ -56,7 +56,9 @@ export async function otherWriterOf(
 /** Whether these `fieldsV1` have a field that is not as the Change wants it. Such a field belongs to whoever gave it its value. */
 function hasChanged(fields: unknown, wanted: Json | undefined, found: unknown): boolean {
   if (fields === undefined) return false;
-  if (!isJsonObject(wanted)) return JSON.stringify(wanted) !== JSON.stringify(found ?? null);
+  // the API server fills in defaults, so a list of objects seldom reads as it was written
+  if (Array.isArray(wanted)) return false;
+  if (!isJsonObject(wanted)) return wanted !== (found ?? null);
   return Object.entries(wanted).some(([key, one]) => hasChanged(fieldOf(fields, `f:${key}`), one, fieldOf(found, key)));
 }
 

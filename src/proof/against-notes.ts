@@ -5,7 +5,7 @@ import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { Indexed } from './ground.ts';
 
-/** When `ebs/mark` protected them, another claim was on this disk, or this claim was on another disk. */
+/** The note of `ebs/mark` says that another claim was on this disk, or that this claim was on another disk. */
 export function againstNotes(claim: ClaimFacts, disk: CloudVolume, at: Indexed): Finding | undefined {
   const name = `${claim.namespace}/${claim.name}`;
   if (at.chosen.has(name)) return undefined;

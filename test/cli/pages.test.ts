@@ -156,7 +156,7 @@ describe('a question', () => {
     const steps = ['Start etcd', 'Start Kafka', 'Start ZooKeeper', 'Start storage', 'Start tasks', 'Start queries'];
     const told = (steps: readonly string[]): string =>
       question(80, { card: { ...CARD, follows: steps } }).replace(/\s+/g, ' ');
-    expect(told(steps.slice(0, 2))).toContain('THEN As a rule without another question: Start etcd; Start Kafka. NO');
+    expect(told(steps.slice(0, 2))).toContain('THEN Usually without another question: Start etcd; Start Kafka. NO');
     expect(told(steps)).toContain('Start storage; 2 more steps.');
     expect(question(80)).not.toContain('THEN');
   });

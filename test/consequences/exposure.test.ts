@@ -146,3 +146,9 @@ test.each<[string, KubeObject]>([
 ])('%s lets somebody in', (_, object) => {
   expect(after([], applying(object, true)).join()).toContain('exposes');
 });
+
+test('one way into Argo CD does not hide a worse one', () => {
+  const rbac = { ...make('v1 ConfigMap argocd/argocd-rbac-cm'), data: { 'policy.default': 'role:org-dev' } };
+  const raise = patching(rbac, { data: { 'policy.csv': 'g, role:org-dev, role:admin' } });
+  expect(after([rbac], raise).join()).toContain('exposes');
+});

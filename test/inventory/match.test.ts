@@ -51,6 +51,16 @@ describe('the note of the last claim', () => {
     expect(await codes(still, { chosen: 'vol-0' })).toEqual([]);
   });
 
+  it('is no rival while another cluster uses that disk', async () => {
+    const tags = { 'drctl/last-claim': 'shop/data-kafka-0', 'kubernetes.io/cluster/prod-us': 'owned' };
+    const theirs = ec2Volume('vol-7', {
+      tags,
+      state: 'in-use',
+      attachments: [{ instance: 'i-far', state: 'attached' }],
+    });
+    expect(await codes({ objects: [pvObject()], volumes: [ec2Volume(), theirs] })).toEqual([]);
+  });
+
   it.each([undefined, 'default/look'])(
     'counts where the PersistentVolume on that disk is for claim %s',
     async (user) => {

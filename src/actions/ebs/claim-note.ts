@@ -39,7 +39,9 @@ export function newNotes(
     const [old, claim] = [volume.tags[LAST_CLAIM_TAG], claimOf(disk)];
     if (pv?.phase !== 'Bound' || pv.claim?.namespace !== namespace) return [];
     if (old === undefined || old === claim || !isHeldBy(target, volume.tags)) return [];
-    return { id: volume.id, old, claim, noted: notedClaimOf(volume), isLate: isTaken(pv, { impactAt, now }) };
+    // Kubernetes tells since 1.29 when a volume was bound
+    const isLate = pv.phaseSince === undefined || isTaken(pv, { impactAt, now });
+    return { id: volume.id, old, claim, noted: notedClaimOf(volume), isLate };
   });
   const items = moved
     .filter(({ isLate }) => !isLate)

@@ -176,12 +176,14 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
 
 /**
  * `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. Nor
- * does an older one that nothing ties to a claim: Kubernetes gives out any volume that is free.
+ * does an older one that was not made for the claim: Kubernetes gives out any volume that is free, and drctl then tags that one too.
  */
-function isOver({ volume }: Disk, used: Disk['volume'] | undefined): boolean {
+function isOver(disk: Disk, used: Disk['volume'] | undefined): boolean {
+  const { volume } = disk;
   if (!used) return false;
-  if (![undefined, volume.snapshotId].includes(used.snapshotId)) return true;
-  return (tagOf(used) ?? claimIn(used)) !== undefined && Date.parse(used.createTime) <= Date.parse(volume.createTime);
+  if (used.id === volume.id || ![undefined, volume.snapshotId].includes(used.snapshotId)) return true;
+  const { namespace = '', name = '' } = used.madeFor;
+  return `${namespace}/${name}` === claimOf(disk) && Date.parse(used.createTime) <= Date.parse(volume.createTime);
 }
 
 /** Somebody looks at it from another namespace: its own claim is not back on it. That holds whichever of the two namespaces the step is for. */

@@ -94,13 +94,13 @@ function headOf({ kind, number }: Question, { total }: QuestionLook): string {
 }
 
 const THEN_LEADS: Partial<Record<Question['kind'], string>> = {
-  trouble: 'Only once this step has ended, as a rule without',
-  choice: 'Once your choice is final, as a rule without',
+  trouble: 'Only once this step has ended, usually without',
+  choice: 'Once your choice is final, usually without',
 };
 
 function thenLead({ kind, card }: Question): string {
-  if (card?.protects) return 'Protection may go on meanwhile. The rest waits for this step. As a rule without';
-  return THEN_LEADS[kind] ?? 'Unless you pause, as a rule without';
+  if (card?.protects) return 'Protection may go on meanwhile. The rest waits for this step. Usually without';
+  return THEN_LEADS[kind] ?? 'Unless you pause, usually without';
 }
 
 function answerLines(question: Question, { width, now, noMeans }: QuestionLook): string[] {
@@ -150,7 +150,7 @@ function doesTexts(card: Card | undefined): string[] {
 /** Titles that are named; the plan has them all. */
 const NAMED = 4;
 
-function thenTexts(titles: readonly string[] = [], lead = 'As a rule without'): string[] {
+function thenTexts(titles: readonly string[] = [], lead = 'Usually without'): string[] {
   if (titles.length === 0) return [];
   const more = titles.length - NAMED;
   const named = more > 1 ? [...titles.slice(0, NAMED), `${more} more steps`] : titles;

@@ -223,7 +223,7 @@ function nextLines(result: RunResult, width: number): string[] {
 /** A doubt names only the flag. The volume is left open here: the one that the doubt offers may be the empty one. */
 function choiceCommand({ run, state, because }: RunResult): [string, string][] {
   const doubts = isUnproven(state) ? (state.proof?.findings ?? []).map(({ text }) => text).join(' ') : because;
-  const [, claim] = /: --choose ([\w.-]+\/[\w.-]+)=/.exec(doubts) ?? [];
+  const [, claim] = /: --choose ([a-z\d-]+\/[a-z\d.-]+)=/.exec(doubts) ?? [];
   if (claim === undefined || doubts.includes('drctl resume')) return [];
   return [
     ['Say which volume is right, with its name for VOLUME:', `drctl resume ${shortRun(run)} --choose ${claim}=VOLUME`],

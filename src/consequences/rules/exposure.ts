@@ -88,7 +88,7 @@ function rightsOf(role: unknown): string[] {
 function openingsOf({ object }: Thing): string[] {
   if (object.kind === 'ClusterRoleBinding' || object.kind === 'RoleBinding') return bindingOpenings(object);
   if (object.kind === 'ClusterRole' || object.kind === 'Role') return roleOpenings(object);
-  if (object.kind === 'ConfigMap') return mappedOpenings(object);
+  if (object.kind === 'ConfigMap') return [...mappedOpenings(object), ...argocdOpenings(object)];
   // a definition describes such fields, it sets none
   if (object.kind === 'CustomResourceDefinition') return [];
   const found = new Set<string>();
@@ -198,14 +198,21 @@ const TO_MORE: Readonly<Record<string, string>> = {
   impersonate: 'may act as anybody (impersonate)',
 };
 
-/** Whom EKS lets in, and as what (docs.aws.amazon.com/eks: auth-configmap); and what everybody may do in Argo CD (its docs: rbac). */
+/** What everybody may do in Argo CD (argo-cd docs: rbac). */
+function argocdOpenings({ metadata, data }: Thing['object']): string[] {
+  const rbac = metadata.name === 'argocd-rbac-cm' ? data : undefined;
+  const role = textAt(rbac, 'policy.default') ?? '';
+  const raised = [...JSON.stringify(rbac ?? '').matchAll(/g, *(role:[\w-]+), *role:admin/g)];
+  const isOpen = ['users.anonymous.enabled', 'server.disable.auth'].some((key) => textAt(data, key) === 'true');
+  return [
+    ...(['', 'role:readonly', 'role:none'].includes(role) ? [] : [`each user of Argo CD gets ${role}`]),
+    ...raised.map(([, one = '']) => `everybody with ${one} becomes an administrator of Argo CD`),
+    ...(isOpen ? ['everybody may use Argo CD without a login'] : []),
+  ];
+}
+
+/** Whom EKS lets in, and as what (docs.aws.amazon.com/eks: auth-configmap). */
 function mappedOpenings({ metadata, data }: Thing['object']): string[] {
-  const role = metadata.name === 'argocd-rbac-cm' ? (textAt(data, 'policy.default') ?? '') : '';
-  if (!['', 'role:readonly', 'role:none'].includes(role)) return [`each user of Argo CD gets ${role}`];
-  if (metadata.name === 'argocd-rbac-cm' && /g, *role:\w+, *role:admin/.test(JSON.stringify(data ?? {})))
-    return ['everybody with a role of Argo CD becomes its administrator'];
-  if (['users.anonymous.enabled', 'server.disable.auth'].some((key) => textAt(data, key) === 'true'))
-    return ['everybody may use Argo CD without a login'];
   if (metadata.namespace !== 'kube-system' || metadata.name !== 'aws-auth') return [];
   const isAdministrator = JSON.stringify(data ?? {}).includes('system:masters');
   return [`it says who of AWS gets in${isAdministrator ? ', some as administrators' : ''}`];

@@ -2,8 +2,7 @@ import { HARMLESS, isCustom } from '../../inventory/custom-kinds.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
-import { customOwnersOf, programsIn } from './operated.ts';
-import { setsWith } from './stateful-set-claims.ts';
+import { customOwnedIn, programsIn } from './operated.ts';
 
 /**
  * Claims that the controllers of these custom resources may reach in namespaces which the resources do not name. A resource may stand for a
@@ -20,9 +19,10 @@ export function farClaimsOf(resources: readonly Thing[], view: ClusterView): Thi
   const places = new Set(namespaces.map(({ object }) => object.metadata.name));
   const claims = view.ofKind('', 'PersistentVolumeClaim').filter(({ endpoint }) => endpoint === first.endpoint);
   const sites = new Set(acting.map(({ object }) => siteOf(groupOf(object.apiVersion))));
+  const isOwned = customOwnedIn(view);
   const isLabelled = (claim: Thing): boolean =>
     programsIn(claim.object.metadata.labels).some((domain) => DEPLOYS.test(domain) || sites.has(siteOf(domain))) &&
-    [claim, ...setsWith(claim, view)].every((one) => customOwnersOf(one).length === 0);
+    !isOwned(claim);
   return [...claims.filter(({ object }) => places.has(object.metadata.namespace ?? '')), ...claims.filter(isLabelled)];
 }
 

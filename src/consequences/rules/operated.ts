@@ -8,7 +8,7 @@ import { dataOf } from '../data.ts';
 import { isData, nameOf, type Thing } from '../thing.ts';
 import { lostLabels } from './safeguards.ts';
 import { groupsOf, RUNNERS, templateOf } from './started.ts';
-import { membersOf, setsWith } from './stateful-set-claims.ts';
+import { membersOf } from './stateful-set-claims.ts';
 
 /** Claims that a change puts into the hands of a program, and why: a sentence about the names of these claims. */
 export interface Operated {
@@ -23,7 +23,10 @@ export function mayReachOperator({ object: { kind }, before, after }: Change): b
   if (before === null || kind.startsWith('PersistentVolume')) return false;
   const labels = Object.keys(fieldOf(after, 'metadata', 'labels') ?? {});
   if (labels.some((key) => !OWN_MARK.test(key))) return true;
-  return (RUNNERS.has(kind) || SETTINGS.has(kind)) && (fieldOf(after, 'spec') ?? fieldOf(after, 'data')) !== undefined;
+  return (
+    (RUNNERS.has(kind) || SETTINGS.has(kind)) &&
+    ['spec', 'data', 'binaryData'].some((field) => fieldOf(after, field) !== undefined)
+  );
 }
 
 const OWN_MARK = /^(?:[a-z]+\.)?drctl\//;
@@ -49,10 +52,7 @@ export function operatedAfter(
   const isOfDeployer = groupsOf(templateOf(was.object.kind, was.object)).length > 0;
   return [
     {
-      claims: unkept([
-        ...claims.filter((one) => isMadeFor(was, one)),
-        ...inside.filter((one) => hasProgram(one, view)),
-      ]),
+      claims: unkept([...claims.filter((one) => isMadeFor(was, one)), ...withProgram(inside, view)]),
       why: (names) => `a program may have made ${names} for ${name} as it is now, and may delete it after this`,
     },
     ...(isOther && !isOfDeployer ? customOwnersOf(was) : []).map((owner): Operated => ({
@@ -60,7 +60,7 @@ export function operatedAfter(
       why: (names) => `${name} belongs to ${nameOf(owner)}. What its operator then does to ${names} is not known here`,
     })),
     {
-      claims: is && isOtherOperator(was, is) ? unkept(claims).filter((one) => hasProgram(one, view)) : [],
+      claims: is && isOtherOperator(was, is) ? withProgram(unkept(claims), view) : [],
       why: (names) =>
         `${name} may be the operator of ${names}, or its settings. What that does afterwards is not known here`,
     },
@@ -77,9 +77,10 @@ function relabelled(was: Thing, is: Thing, view: ClusterView): Operated[] {
 /** More members of the same kind take nothing away. */
 function hasOtherContent(was: Thing, is: Thing | undefined): boolean {
   if (!is) return false;
-  const [before, after] = [was, is].map(({ object: { spec, data } }) => [
+  const [before, after] = [was, is].map(({ object: { spec, data, binaryData } }) => [
     { ...(isJsonObject(spec) && spec), replicas: null },
     data,
+    binaryData,
   ]);
   return membersOf(is) < membersOf(was) || !isDeepStrictEqual(before, after);
 }
@@ -105,7 +106,7 @@ function isMadeFor({ object: { metadata } }: Thing, claim: Thing): boolean {
 }
 
 /** As the reference names them: drctl does not read the owner of a set that leaves its claims behind. */
-export function customOwnersOf({ endpoint, object }: Thing): Thing[] {
+function customOwnersOf({ endpoint, object }: Thing): Thing[] {
   const { namespace, ownerReferences = [] } = object.metadata;
   return ownerReferences
     .filter(({ apiVersion, kind }) => isCustom(apiVersion, kind))
@@ -118,11 +119,37 @@ export function customOwnersOf({ endpoint, object }: Thing): Thing[] {
 /** Labels of Kubernetes, of drctl, and of the deployers that other rules judge. */
 const KNOWN_DOMAIN = /(?:^|\.)(?:kubernetes\.io|argoproj\.io|helm\.sh|drctl)$/;
 
-/** Its owner, the owner of its set, or one of its labels shows a program that no rule knows. Zalando's operator says only `spilo`. */
-function hasProgram(claim: Thing, view: ClusterView): boolean {
-  if ([claim, ...setsWith(claim, view)].some((one) => customOwnersOf(one).length > 0)) return true;
-  const { labels = {} } = claim.object.metadata;
-  return programsIn(labels).length > 0 || Object.values(labels).some((value) => /operator|^spilo$/.test(value));
+/** Tells whether a custom resource owns a claim or its set. The sets are looked at once, for thousands of claims. */
+export function customOwnedIn(view: ClusterView): (claim: Thing) => boolean {
+  const stems = new Set(
+    view
+      .ofKind('apps', 'StatefulSet')
+      .filter((set) => customOwnersOf(set).length > 0)
+      .flatMap(({ object }) =>
+        listAt(object, 'spec', 'volumeClaimTemplates').map(
+          (one) =>
+            `${object.metadata.namespace ?? ''}/${textAt(one, 'metadata', 'name') ?? ''}-${object.metadata.name}`,
+        ),
+      ),
+  );
+  return (claim) => {
+    const { namespace = '', name } = claim.object.metadata;
+    return customOwnersOf(claim).length > 0 || stems.has(`${namespace}/${name.replace(/-\d+$/, '')}`);
+  };
+}
+
+/** The claims whose owner or label shows a program that no rule knows. Zalando's operator says only `spilo`. */
+function withProgram(claims: readonly Thing[], view: ClusterView): Thing[] {
+  if (claims.length === 0) return [];
+  const isOwned = customOwnedIn(view);
+  return claims.filter((claim) => {
+    const { labels = {} } = claim.object.metadata;
+    return (
+      isOwned(claim) ||
+      programsIn(labels).length > 0 ||
+      Object.values(labels).some((value) => /operator|^spilo$/.test(value))
+    );
+  });
 }
 
 /** The prefixes of those labels that are for a program which no rule knows. */
@@ -143,7 +170,7 @@ function isOtherOperator(was: Thing, is: Thing): boolean {
   const [before = [], after = []] = [was, is].map(({ object }) =>
     listAt(templateOf(kind, object), 'spec', 'containers').map((one) => PROGRAM.map((field) => fieldOf(one, field))),
   );
-  const images = listAt(templateOf(kind, is.object), 'spec', 'containers').map((one) => textAt(one, 'image') ?? '');
+  const images = [...before, ...after].map(([image]) => String(image));
   return RUNNERS.has(kind) && !isDeepStrictEqual(before, after) && OPERATOR.test([metadata.name, ...images].join(' '));
 }
 

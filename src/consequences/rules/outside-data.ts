@@ -8,7 +8,7 @@ import { namedIn } from './argocd-resources.ts';
 
 /** Kinds whose name says that they hold data: an ObjectBucketClaim, a KafkaTopic, a DBInstance. */
 const HOLDS_DATA =
-  /(?:Claim|Bucket|Volume|Disk|File[sS]ystem|Database|DBInstance|DBCluster|(?<!Route)Table|Topic|(?<!Image)Stream)$/;
+  /(?:(?<!Address)Claim|Bucket|Volume|Disk|File[sS]ystem|Database|DBInstance|DBCluster|(?<!Route)Table|Topic|(?<!Image)Stream)$/;
 
 /** Crossplane calls a cloud database `Instance` or `Cluster`. */
 const CLOUD_DATABASE = /^(?:rds|docdb|sql|redshift)\..*(?:upbound|crossplane)\.io (?:Instance|Cluster)$/;

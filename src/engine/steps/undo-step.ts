@@ -130,8 +130,13 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   const planned = plannedUndo(instance, plan);
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
-  const known = [...reliedOn(step, laterRun, context), ...(await objectionsTo(step, plan.changes, context))];
-  const objections = known.length > 0 ? known : await neededOff(plan.changes, laterRun, context);
+  const relied = reliedOn(step, laterRun, context);
+  const objections = [
+    ...relied,
+    // one word about the later run is enough
+    ...(await neededOff(plan.changes, relied.length > 0 ? undefined : laterRun, context)),
+    ...(await objectionsTo(step, plan.changes, context)),
+  ];
   if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';

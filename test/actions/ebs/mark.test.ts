@@ -16,6 +16,10 @@ const volume = (id: string, more: Partial<Ec2Volume> = {}): Ec2Volume => ({
   attachments: [],
   ...more,
 });
+const madeFor = (name: string) => ({
+  'kubernetes.io/created-for/pvc/namespace': 'shop',
+  'kubernetes.io/created-for/pvc/name': name,
+});
 const volumesIn = (phase: string) =>
   [0, 1].map((one) => pvObject({ name: `pv-${one}`, claim: `shop/data-${one}`, handle: `vol-${one}`, phase }));
 const pvs = volumesIn('Bound');
@@ -69,10 +73,12 @@ describe('ebs/mark', () => {
   it.each([
     ['an empty disk that was made later', { createTime: '2026-11-20T10:30:00Z' }, []],
     ['a disk from a snapshot', { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' }, ['vol-9']],
+    ['an older disk that was made for it', { createTime: '2025-01-01T00:00:00Z', tags: madeFor('data-0') }, ['vol-9']],
+    ['an older disk of another claim', { createTime: '2025-01-01T00:00:00Z', tags: madeFor('cache') }, []],
     [
-      'an older disk that was protected',
+      'an older disk that drctl has tagged since',
       { createTime: '2025-01-01T00:00:00Z', tags: { 'drctl/do-not-delete': 'x' } },
-      ['vol-0', 'vol-9'],
+      ['vol-0'],
     ],
     ['an older disk of which nothing is known', { createTime: '2025-01-01T00:00:00Z' }, []],
   ])('judges the tag of an unused volume whose claim is on %s', async (_, used, released) => {
