@@ -80,7 +80,7 @@ export function fieldDiff(before: Json, after: Json, path = ''): string[] {
     const from = isJsonObject(before) ? before : {};
     const keys = Object.keys(after);
     // `automated: {}` switches the sync of Argo CD on
-    if (keys.length === 0 && before === null && path !== '') return [`${path}: none → {}`];
+    if (keys.every((key) => after[key] === null) && before === null && path !== '') return [`${path}: none → {}`];
     return keys.flatMap((key) =>
       fieldDiff(from[key] ?? null, after[key] ?? null, path === '' ? key : `${path}.${key}`),
     );

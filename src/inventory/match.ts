@@ -11,7 +11,7 @@ import {
 import type { ClaimFacts } from './claim.ts';
 import { isClone, isNewer, isYounger } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
-import { problemsOf } from './problems.ts';
+import { problemsOf, type Question } from './problems.ts';
 import { diskKeysOf } from './same-disk.ts';
 import type { AttachmentFacts, Survey } from './survey.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
@@ -51,9 +51,9 @@ export function matchVolumes(survey: Survey, expected: readonly ExpectedClaim[],
   const [releasedLast] = survey.volumes
     .flatMap(({ phase, phaseSince }) => (phase === 'Released' && phaseSince !== undefined ? [phaseSince] : []))
     .toSorted((a, b) => b.localeCompare(a));
-  const told = { ...when, ...(releasedLast !== undefined && { releasedLast }) };
-  const matches = expected.map((claim) => matchOne(claim, survey, indexed, told));
   const asked = new Set(expected.map(({ namespace, name }) => `${namespace}/${name}`));
+  const told = { ...when, asked, ...(releasedLast !== undefined && { releasedLast }) };
+  const matches = expected.map((claim) => matchOne(claim, survey, indexed, told));
   const unasked = survey.volumes.filter(
     (pv) =>
       pv.claim && !asked.has(`${pv.claim.namespace}/${pv.claim.name}`) && !isNewer(candidateOf(pv, indexed), when),
@@ -82,7 +82,12 @@ interface When {
   readonly releasedLast?: string;
 }
 
-function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: When): Omit<Match, 'unasked'> {
+function matchOne(
+  claim: ExpectedClaim,
+  survey: Survey,
+  indexed: Indexed,
+  when: When & Pick<Question, 'asked'>,
+): Omit<Match, 'unasked'> {
   const candidates = candidatesOf(claim, indexed);
   const live = indexed.live.get(`${claim.namespace}/${claim.name}`);
   const chosen =
@@ -105,6 +110,7 @@ function matchOne(claim: ExpectedClaim, survey: Survey, indexed: Indexed, when: 
     setAside,
     survey,
     sharers: own ? indexed.sharersOf(own.pv) : [],
+    asked: when.asked,
     mode: when.newClaims ?? 'ask',
     ...(own && { own }),
     ...(live && { live }),

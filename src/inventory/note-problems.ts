@@ -9,13 +9,15 @@ export function noteProblems(
   { pv, cloud }: Pick<Candidate, 'pv' | 'cloud'>,
   claim: ExpectedClaim,
   survey: Survey,
-  impactAt?: string,
+  { impactAt, asked = new Set() }: { readonly impactAt?: string | undefined; readonly asked?: ReadonlySet<string> },
 ): Problem[] {
   const name = `${claim.namespace}/${claim.name}`;
   const seen = cloud && notedClaimOf(cloud);
   const other = seen && `${seen.namespace}/${seen.name}`;
-  // as with the tags of the driver, a person may name a disk of the same namespace: the claim had another name before
-  const isRenamed = other === claim.from || (claim.chosen !== undefined && seen?.namespace === claim.namespace);
+  // A person may name a disk of the same namespace: the claim had another name before. That is no new name while the old one is still wanted.
+  const isRenamed =
+    other === claim.from ||
+    (claim.chosen !== undefined && seen?.namespace === claim.namespace && !asked.has(other ?? ''));
   if (cloud && other !== undefined && other !== name && !isRenamed) {
     const text = `drctl has seen claim ${other}, not ${name}, on EC2 volume ${cloud.id}${protectorNote(cloud)}`;
     return [{ code: 'owner', text }];

@@ -34,6 +34,8 @@ export interface Question {
   readonly sharers: readonly PvFacts[];
   readonly survey: Survey;
   readonly impactAt?: string;
+  /** All claims that are wanted, as `namespace/name`. */
+  readonly asked: ReadonlySet<string>;
 }
 
 /** Everything that speaks against it, not only the first thing found: a person repairs them together. */
@@ -46,7 +48,7 @@ export function problemsOf(question: Question): Problem[] {
     // the object over a disk that is gone need not be kept
     ...pvProblems(own, question.sharers).filter(({ code }) => !isGone || code !== 'terminating'),
     ...cloud,
-    ...noteProblems(own, question.claim, question.survey, question.impactAt),
+    ...noteProblems(own, question.claim, question.survey, question),
     ...claimProblems(own.pv, question.claim),
     ...(isGone ? [] : otherDiskProblems(own, question.claim, question.live, question.impactAt)),
     ...laterUseProblems(own, question.claim, question.impactAt, question.survey.cloud),

@@ -45,6 +45,16 @@ describe('the note of the last claim', () => {
     expect(await codes({ objects: [pvObject()], volumes }, { chosen: 'vol-0' })).toEqual(['owner']);
   });
 
+  it.each([
+    [[], []],
+    [[{ namespace: 'shop', name: 'wal' }], ['owner']],
+  ])('lets a chosen disk go to a new name, unless the noted one is wanted too: %j', async (others, expected) => {
+    const volumes = [ec2Volume('vol-0', { tags: { 'drctl/last-claim': 'shop/wal' } })];
+    const seen = await surveyOf({ objects: [pvObject(), nodeObject()], volumes });
+    const [match] = matchVolumes(seen, [{ ...claim, chosen: 'vol-0' }, ...others]);
+    expect(match?.problems.map(({ code }) => code)).toEqual(expected);
+  });
+
   it('is a rival of the tagged disk, until a person chooses', async () => {
     const still = { objects: [pvObject()], volumes: [ec2Volume(), noted('vol-7')] };
     expect(await codes(still)).toEqual(['two-volumes']);

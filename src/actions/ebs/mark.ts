@@ -160,7 +160,7 @@ function keptText([first, ...more]: readonly Disk[]): string | undefined {
   const command = ['aws', 'ec2', 'delete-tags', '--resources', id, '--tags', ...keys.map((key) => `Key=${key}`)];
   const kept = more.length === 0 ? '1 volume keeps' : `${more.length + 1} volumes keep`;
   const others = more.length === 0 ? '' : `, and ${more.length} more that drctl volumes lists`;
-  return `${kept} the do-not-delete tag, because no claim is back on that data: ${id} of claim ${claimOf(first)}${others}. If nobody needs its data any more: ${commandLine(command)}`;
+  return `${kept} the do-not-delete tag, because no claim is back on that data: ${id} of claim ${ownerOfData(first)}${others}. If nobody needs its data any more: ${commandLine(command)}`;
 }
 
 /** The title of the step may say that every volume gets the tag. */
@@ -175,15 +175,26 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
 }
 
 /**
- * `used` is the disk that its claim is on. One that was made later, empty or from the same snapshot, does not have the data of this one. Nor
- * does an older one that was not made for the claim: Kubernetes gives out any volume that is free, and drctl then tags that one too.
+ * `used` is the disk that its claim is on. It counts only if it was made for that claim: Kubernetes gives out any volume that is free, and drctl
+ * then tags that one too. One that was made later, empty or from the same snapshot, does not have the data of this one. Nor is a recovery
+ * over while another claim is on a disk than its note names.
  */
 function isOver(disk: Disk, used: Disk['volume'] | undefined): boolean {
-  const { volume } = disk;
+  const { volume, pv } = disk;
   if (!used) return false;
-  if (used.id === volume.id || ![undefined, volume.snapshotId].includes(used.snapshotId)) return true;
+  if (used.id === volume.id) return ownerOfData(disk) === claimOf(disk) || pv?.movedFrom !== undefined;
   const { namespace = '', name = '' } = used.madeFor;
-  return `${namespace}/${name}` === claimOf(disk) && Date.parse(used.createTime) <= Date.parse(volume.createTime);
+  if (`${namespace}/${name}` !== claimOf(disk)) return false;
+  return (
+    ![undefined, volume.snapshotId].includes(used.snapshotId) ||
+    Date.parse(used.createTime) <= Date.parse(volume.createTime)
+  );
+}
+
+/** The claim that its note names; without a note, the one that is on it. */
+function ownerOfData(disk: Disk): string {
+  const noted = notedClaimOf(disk.volume);
+  return noted ? `${noted.namespace}/${noted.name}` : claimOf(disk);
 }
 
 /** Somebody looks at it from another namespace: its own claim is not back on it. That holds whichever of the two namespaces the step is for. */

@@ -10,7 +10,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { BOUND_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
+import { BOUND_TAG, LAST_CLAIM_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { diskReads, doubtsOf } from './disks.ts';
@@ -112,16 +112,23 @@ function plan({ namespace }: Input, { disks, snapshots }: Seen): Planned {
 /** A snapshot without a claim misleads nobody, and stays as it is. */
 function itemOf({ volume, pv }: Disk, snapshots: readonly CloudSnapshot[], namespace: string): Item {
   const name = pv?.claim?.name ?? '';
-  const set = { [MOVED_TAGS.namespace]: namespace, [MOVED_TAGS.name]: name };
+  const label = `${namespace}/${name}`;
   const noting = (kind: 'Volume' | 'Snapshot', one: CloudVolume | CloudSnapshot): Change[] => {
+    // the note of `ebs/mark` would else speak against this choice
+    const isOutdated = kind === 'Volume' && (one.tags[LAST_CLAIM_TAG] ?? label) !== label;
+    const set = {
+      [MOVED_TAGS.namespace]: namespace,
+      [MOVED_TAGS.name]: name,
+      ...(isOutdated && { [LAST_CLAIM_TAG]: label }),
+    };
     const noted = claimIn(one);
     const isRight = noted ? noted.namespace === namespace && noted.name === name : kind === 'Snapshot';
     // it was taken while a wrong claim was on the disk
     const isDoubted = one.tags[BOUND_TAG] !== undefined && one.tags[MOVED_TAGS.name] === undefined;
-    if (isRight && !isDoubted) return [];
+    if (isRight && !isDoubted && !isOutdated) return [];
     const before = Object.fromEntries(Object.keys(set).map((key) => [key, one.tags[key] ?? null]));
     return [tagResource({ resource: { kind, id: one.id }, set, before })];
   };
   const changes = [...noting('Volume', volume), ...snapshots.flatMap((one) => noting('Snapshot', one))];
-  return { key: volume.id, changes, ready: changes.length, because: `claim ${namespace}/${name} is on it` };
+  return { key: volume.id, changes, ready: changes.length, because: `claim ${label} is on it` };
 }

@@ -13,7 +13,7 @@ export function blockedByNote(
   const [first, ...more] = found.flatMap(({ match: { claim }, bare: { disk } }) => {
     if (!disk || claim.chosen !== undefined) return [];
     const choice = `look at what is on ${disk.id}. If it is right: --choose ${claim.namespace}/${claim.name}=${disk.id}`;
-    return noteProblems({ cloud: disk }, claim, survey, impactAt).map((one) => ({ next: [choice], ...one }));
+    return noteProblems({ cloud: disk }, claim, survey, { impactAt }).map((one) => ({ next: [choice], ...one }));
   });
   if (!first) return undefined;
   const others = more.length > 0 ? ` (and ${more.length} more)` : '';

@@ -10,13 +10,14 @@ import { namedIn } from './argocd-resources.ts';
 const HOLDS_DATA =
   /(?:(?<!Address)Claim|Bucket|Volume|Disk|File[sS]ystem|Database|DBInstance|DBCluster|(?<!Route)Table|Topic|(?<!Image)Stream)$/;
 
-/** Crossplane calls a cloud database `Instance` or `Cluster`. */
-const CLOUD_DATABASE = /^(?:rds|docdb|sql|redshift)\..*(?:upbound|crossplane)\.io (?:Instance|Cluster)$/;
+/** Crossplane, Config Connector, ACK, the Azure Service Operator and RabbitMQ have other words for a store. */
+const STORE =
+  /(?:(?:upbound|crossplane)\.io|cnrm\.cloud\.google\.com|services\.k8s\.aws|azure\.com|rabbitmq\.com) \w*(?:Instance|Cluster|Server|Cache|ReplicationGroup|Domain|Queue|Vhost|Dataset|Account|Repository|Vault|Key)$/;
 
 function holdsData({ apiVersion, kind }: KubeObject): boolean {
   const group = groupOf(apiVersion);
   if (!isCustom(apiVersion, kind) || HARMLESS.test(group)) return false;
-  return HOLDS_DATA.test(kind) || CLOUD_DATABASE.test(`${group} ${kind}`);
+  return HOLDS_DATA.test(kind) || STORE.test(`${group} ${kind}`);
 }
 
 /** A doubt about each of these that holds such data. A deployer lists them by kind and name only, so their policies are not known. */

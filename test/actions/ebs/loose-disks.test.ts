@@ -143,6 +143,11 @@ it.each<[string, Still, string]>([
     'vol-0',
   ],
   [
+    'another claim of its namespace is on it',
+    { objects: [pvObject({ claim: 'shop/wal', phase: 'Bound' })], volumes: [ec2Volume('vol-0', { tags: HELD })] },
+    'vol-0 of claim shop/data-kafka-0',
+  ],
+  [
     'its claim has got an older volume that was free',
     {
       objects: [pvObject(), pvObject({ name: 'spare', handle: 'vol-1', phase: 'Bound' })],

@@ -72,7 +72,16 @@ describe('ebs/mark', () => {
 
   it.each([
     ['an empty disk that was made later', { createTime: '2026-11-20T10:30:00Z' }, []],
-    ['a disk from a snapshot', { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' }, ['vol-9']],
+    [
+      'a disk from a snapshot',
+      { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1', tags: madeFor('data-0') },
+      ['vol-9'],
+    ],
+    [
+      'a disk from a snapshot of which nothing is known',
+      { createTime: '2026-11-20T10:30:00Z', snapshotId: 'snap-1' },
+      [],
+    ],
     ['an older disk that was made for it', { createTime: '2025-01-01T00:00:00Z', tags: madeFor('data-0') }, ['vol-9']],
     ['an older disk of another claim', { createTime: '2025-01-01T00:00:00Z', tags: madeFor('cache') }, []],
     [

@@ -77,3 +77,8 @@ it('ends the doubt about a snapshot that was taken while a wrong claim was on th
   const planned = await planIn(ebsNoteClaim, { namespace: 'shop' }, still, { choices: { 'shop/files': 'vol-0' } });
   expect(changesIn(planned).map(({ object }) => object.name)).toEqual(['snap-crossed']);
 });
+
+it('writes the note of the last claim anew, which would else speak against the choice', async () => {
+  const [change] = changesIn(await plan(tagged({ ...NOTE, 'drctl/last-claim': 'shop/uploads' })));
+  expect(change?.after).toEqual({ tags: { ...NOTE, 'drctl/last-claim': 'shop/files' } });
+});
