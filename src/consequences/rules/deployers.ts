@@ -327,12 +327,15 @@ const HARMLESS = new Set([
 const HARMLESS_SETTING =
   /^(?:url|additionalUrls|passwordPattern|(?:accounts|admin|dex|dexserver|exec|extension|ga|help|notificationscontroller|oidc|otlp|server|statusbadge|ui|users)\..*)$|\.log\.(?:level|format)$/;
 
+/** The rule `argocd-settings` says exactly what follows from these. */
+const TRACKING = /^application\.(?:resourceTrackingMethod|instanceLabelKey)$/;
+
 /** What decides over deletions, without what is known to be harmless. */
 function tellingOf({ object }: Thing): unknown {
   const { kind } = object;
   if (kind === 'ConfigMap')
     return Object.entries(fieldOf(object, 'data') ?? {})
-      .filter(([key]) => !HARMLESS_SETTING.test(key))
+      .filter(([key]) => !HARMLESS_SETTING.test(key) && !TRACKING.test(key))
       .toSorted(byKey);
   if (PROGRAMS.has(kind)) return fieldOf(object, 'spec', 'template', 'spec');
   // `automated: {}` says a lot, although it is empty
