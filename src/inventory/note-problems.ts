@@ -30,7 +30,7 @@ export function noteProblems(
   return [
     {
       code: 'two-volumes',
-      text: `${own} answers to ${name}, but ${seenText(rivals)}`,
+      text: `${own} seems to belong to claim ${name}, but ${seenText(rivals)}`,
       next: [...choicesOf(rivals, name), `if ${own} has the data: --choose ${name}=${own}`],
     },
   ];

@@ -9,9 +9,9 @@ import type { ReadWorld } from '../ports/read-world.ts';
 const DEPLOYERS: ReadonlySet<string> = new Set(['argocd-controller', 'kustomize-controller', 'helm-controller']);
 
 /**
- * Who acts against this Change, as far as its object tells: whoever has the field now, the controller that the object belongs to, or
- * "somebody" with its last writer (kubernetes.io/docs/reference/using-api/server-side-apply, "Field management"). The API notes nobody
- * for a field that was removed. Undefined where the object tells nothing.
+ * Names the program that has undone this Change. That is the manager of the changed field, or the owner of the object
+ * (kubernetes.io/docs/reference/using-api/server-side-apply, "Field management"). A removed field has no manager: the text then says
+ * "somebody", and names the last writer. Undefined where the object shows none of these.
  */
 export async function otherWriterOf(
   { object, after }: Pick<Change, 'object' | 'after'>,
@@ -53,7 +53,7 @@ export async function otherWriterOf(
     : `somebody. The last writer was ${last.manager}${time}${advice && `. If it was that one: ${advice}`}`;
 }
 
-/** Whether these `fieldsV1` have a field that is not as the Change wants it. Such a field belongs to whoever gave it its value. */
+/** Whether these `fieldsV1` list a field that differs from the Change. The API lists a field under the manager that set its value. */
 function hasChanged(fields: unknown, wanted: Json | undefined, found: unknown): boolean {
   if (fields === undefined) return false;
   // the API server fills in defaults, so a list of objects seldom reads as it was written

@@ -176,8 +176,8 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
 
 /**
  * `used` is the disk that its claim is on. It counts only if it was made for that claim: Kubernetes gives out any volume that is free, and drctl
- * then tags that one too. One that was made later, empty or from the same snapshot, does not have the data of this one. Nor is a recovery
- * over while another claim is on a disk than its note names.
+ * then tags that one too. One that was made later, empty or from the same snapshot, does not have the data of this one. A disk also keeps
+ * its tag while its note names one claim, and another claim uses it.
  */
 function isOver(disk: Disk, used: Disk['volume'] | undefined): boolean {
   const { volume, pv } = disk;

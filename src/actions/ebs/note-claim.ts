@@ -114,7 +114,7 @@ function itemOf({ volume, pv }: Disk, snapshots: readonly CloudSnapshot[], names
   const name = pv?.claim?.name ?? '';
   const label = `${namespace}/${name}`;
   const noting = (kind: 'Volume' | 'Snapshot', one: CloudVolume | CloudSnapshot): Change[] => {
-    // the note of `ebs/mark` would else speak against this choice
+    // an old note of `ebs/mark` would stop the next recovery
     const isOutdated = kind === 'Volume' && (one.tags[LAST_CLAIM_TAG] ?? label) !== label;
     const set = {
       [MOVED_TAGS.namespace]: namespace,

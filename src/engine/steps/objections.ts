@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import { isActing } from '../../inventory/acting.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
@@ -57,7 +58,8 @@ export async function neededOff(
   laterRun: string | undefined,
   { executor, recorder }: Pick<RunContext, 'executor' | 'recorder'>,
 ): Promise<string[]> {
-  const texts = undo.map(async ({ object, after }) => {
+  const limit = pLimit(AT_ONCE);
+  const textsOf = async ({ object, after }: Change): Promise<string[]> => {
     const { endpoint, apiVersion, kind, name, namespace } = object;
     if (!isJsonObject(after) || apiVersion === undefined || (endpoint !== 'cluster' && endpoint !== 'argocd'))
       return [];
@@ -69,10 +71,13 @@ export async function neededOff(
     const lead = `this switches ${labelOf(object)} on`;
     if (holders.length > 0) return [`${lead}, which is stopped for ${holders.map(holderOf).join(', ')}`];
     return laterRun === undefined ? [] : [`${lead}, and the later run ${shortRun(laterRun)} may need it off`];
-  });
-  const [first, ...more] = (await Promise.all(texts)).flat();
+  };
+  const [first, ...more] = (await Promise.all(undo.map((one) => limit(() => textsOf(one))))).flat();
   return first === undefined ? [] : [`${first}${more.length > 0 ? ` (and ${more.length} more)` : ''}`];
 }
+
+/** An undo may have thousands of Changes, and each is one read. */
+const AT_ONCE = 8;
 
 /** RFC 7386. A map with nothing but removals in it still makes that map. */
 function mergedPatch(live: unknown, patch: unknown): unknown {
