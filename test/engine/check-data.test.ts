@@ -4,6 +4,7 @@ import { standingAnswers } from '../../src/operations/consent.ts';
 import type { Prover } from '../../src/ports/prover.ts';
 import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
+import { ToySendError } from './world/toy-world.ts';
 
 const EMPTY: Finding = { state: 'bad', text: 'Claim a is on an empty disk' };
 const OTHER: Finding = { state: 'unseen', text: 'Claim b may have other data' };
@@ -61,6 +62,19 @@ describe('a gate with checkData', () => {
     });
     expect(result.because).toContain(EMPTY.text);
     expect(bench.world.boxes.has('open')).toBe(false);
+  });
+
+  it.each([
+    ['asks again about a doubt that came since', [EMPTY], 'paused'],
+    ['goes on by itself without a doubt', [], 'done'],
+  ])('after a refused write, a resume %s', async (_, found, exit) => {
+    const bench = new Bench(runbook);
+    bench.world.fault = (request) => (request.includes('open') ? new ToySendError('forbidden') : undefined);
+    await bench.run({ prover: finding(), script: answers({ trouble: 'pause' }) });
+    expect(bench.world.boxes.has('open')).toBe(false);
+    bench.world.fault = () => undefined;
+    expect(await bench.resume({ prover: finding(...found), script: () => 'nobody' })).toMatchObject({ exit });
+    expect(bench.world.boxes.has('open')).toBe(exit === 'done');
   });
 
   it('says so where no step has recovered anything that it could look at', async () => {

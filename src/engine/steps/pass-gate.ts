@@ -13,16 +13,25 @@ import { watchForAnswers } from './late-answers.ts';
 import type { StepLoop } from './step-loop.ts';
 import { verdictOn } from './verdict.ts';
 
-/** The questions before a step, once. False: the run drains. */
+/** The questions before a step. They come a second time only for a doubt about the data. False: the run drains. */
 export async function passGate(planned: PlannedStep, loop: StepLoop): Promise<boolean> {
   const { instance, context } = loop;
   const gate = gateOf(planned, instance);
-  if (loop.gated || !gate || gate.at === 'after') return true;
+  if (!gate || gate.at === 'after') return true;
+  if (loop.gated && !(await isInDoubtAgain(gate, loop))) return true;
   const moved = movedAtGate(gate, planned, loop);
   const covers = moved === undefined ? asksForBoth(gate, planned, loop) : { moved };
   if (!(await askGate(gate, planned, context, covers))) return false;
   loop.passedGate();
   return true;
+}
+
+/** The step may have stopped half-way, hours ago. Its yes was for the data of that time. */
+async function isInDoubtAgain({ checkData }: Gate, loop: StepLoop): Promise<boolean> {
+  if (!checkData || !loop.isGateOld) return false;
+  if (await lookAtData(loop.instance.id, loop.context)) return true;
+  loop.passedGate();
+  return false;
 }
 
 /** What nobody can foresee is asked about once, also where the runbook has no gate, or one that only ticks points. */

@@ -4,6 +4,7 @@ import type { PlannedStep } from '../../model/plan.ts';
 import type { RunState } from '../../journal/fold.ts';
 import type { QuestionKind } from '../../model/question.ts';
 import type { StepNotes } from './end-step.ts';
+import { watchForAnswers } from './late-answers.ts';
 import { type RunContext } from './run-context.ts';
 import { pauseAfter, Stopwatch } from '../time.ts';
 import type { Instance } from '../planning/environment.ts';
@@ -29,6 +30,7 @@ export class StepLoop {
   #batch = 0;
   #failedBetween: boolean;
   #gated: boolean;
+  #isGateOld = (): boolean => true;
   #regressed: boolean;
   #because = '';
   #notes: StepNotes = {};
@@ -58,6 +60,12 @@ export class StepLoop {
 
   passedGate(): void {
     this.#gated = true;
+    this.#isGateOld = watchForAnswers(this.context);
+  }
+
+  /** An earlier process has passed the gate, or a person has taken time for another question since. */
+  get isGateOld(): boolean {
+    return this.#isGateOld();
   }
 
   /** It had ended, and has Changes again: somebody is asked before anything is repeated. */
