@@ -1,16 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { clusterNote } from '../../inventory/cluster-note.ts';
 import { isThere } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
+import { notedClaimOf } from '../../inventory/noted-disks.ts';
+import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
-import { BOUND_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
+import { BOUND_TAG, LAST_CLAIM_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { givingUp } from '../pv/blocked-claims.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
 import { isOfOtherCluster } from './own-copies.ts';
 
-/** `ebs/snapshot` has seen this claim on a disk that was made for another claim. */
+/** drctl has seen this claim on a disk that was not made for it. */
 export interface MovedDisk {
   readonly claim: ExpectedClaim;
   /** The snapshot that says so. */
@@ -19,12 +22,34 @@ export interface MovedDisk {
   readonly newest: string;
 }
 
-/** The snapshots of any namespace that were taken while their disk had another claim than its tags name. */
-export async function notedBindings(cloud: CloudReader, situation: Situation): Promise<CloudSnapshot[]> {
+/**
+ * The snapshots of any namespace whose disk had a claim that its tags do not name. Each has that claim in `BOUND_TAG`, also where it only
+ * has the note of `ebs/mark` from its disk. While the disk itself is among `noted`, `pv/rebind` asks about it, and its snapshots do not count.
+ */
+export async function notedBindings(
+  cloud: CloudReader,
+  noted: readonly CloudVolume[],
+  situation: Situation,
+): Promise<CloudSnapshot[]> {
+  const [bound, withNote] = await Promise.all([
+    cloud.snapshots({ tagged: BOUND_TAG }),
+    cloud.snapshots({ tagged: LAST_CLAIM_TAG }),
+  ]);
+  const there = new Set(noted.filter(isThere).map(({ id }) => id));
+  const seen = withNote.flatMap((one): CloudSnapshot | [] => {
+    const claim = one.tags[BOUND_TAG] === undefined && !there.has(one.volumeId) ? notedClaimOf(one) : undefined;
+    if (!claim || isDeepStrictEqual(claim, claimIn(one))) return [];
+    return { ...one, tags: { ...one.tags, [BOUND_TAG]: `${claim.namespace}/${claim.name}` } };
+  });
   // with the note of ebs/note-claim, a person has said whose it is
-  return (await cloud.snapshots({ tagged: BOUND_TAG })).filter(
+  return [...bound, ...seen].filter(
     (one) => one.tags[MOVED_TAGS.name] === undefined && !isOfOtherCluster(one, situation),
   );
+}
+
+/** When drctl saw the claim on the disk of this snapshot. The note of `ebs/mark` is older than the snapshot that has it. */
+export function seenAt({ startTime, tags }: CloudSnapshot): string {
+  return `${tags[LAST_CLAIM_TAG] === undefined ? 'at' : 'before'} ${startTime.slice(0, 16)}Z`;
 }
 
 /** The id of the disk that the manifests give a claim. */
@@ -79,11 +104,11 @@ export function askAboutMoved(
     const of = `${claim.namespace}/${claim.name}`;
     return {
       effect: 'blocked',
-      because: `drctl has seen claim ${of} on a disk that was made for another claim. Somebody may have moved its data there, or it was a mistake`,
+      because: `drctl has seen claim ${of} on a disk that was not made for it. Somebody may have moved its data there, or it was a mistake`,
       next: [
         ...moved.map(
-          ({ noted: { volumeId, startTime, clusters }, newest }) =>
-            `it was on ${volumeId}${clusters.map((name) => ` of cluster ${name}`).join(' and')} at ${startTime.slice(0, 16)}Z. If that disk is right: --choose ${of}=${newest}`,
+          ({ noted, newest }) =>
+            `it was on ${noted.volumeId}${noted.clusters.map((name) => ` of cluster ${name}`).join(' and')} ${seenAt(noted)}. If that disk is right: --choose ${of}=${newest}`,
         ),
         ...own.map(
           (one) =>

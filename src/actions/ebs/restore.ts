@@ -147,7 +147,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     situation,
     targetTime(world),
   );
-  const bindings = seen.cloud && open.length > 0 ? await notedBindings(world.cloud, situation) : [];
+  const bindings =
+    seen.cloud && open.length > 0 ? await notedBindings(world.cloud, seen.cloud.noted ?? [], situation) : [];
   const byHand = await movedDisksOf(open, bindings, world.cloud);
   const untagged = seen.cloud
     ? await untaggedSnapshots(

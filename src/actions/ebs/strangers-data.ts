@@ -8,7 +8,7 @@ import type { Planned, Situation } from '../../model/action.ts';
 import { BOUND_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
-import { dumpedDiskOf, isOutdated } from './moved-snapshots.ts';
+import { dumpedDiskOf, isOutdated, seenAt } from './moved-snapshots.ts';
 import { oldDisksIn, withoutOldVolume } from './old-disks.ts';
 import { isCopyOfOtherCluster } from './own-copies.ts';
 
@@ -75,10 +75,10 @@ function besideLate(of: string, id: string, rivals: readonly CloudSnapshot[]): P
   return asked(of, id, why, offers);
 }
 
-function ofOtherClaim(of: string, id: string, { tags, volumeId, startTime }: CloudSnapshot): Planned {
+function ofOtherClaim(of: string, id: string, noted: CloudSnapshot): Planned {
   // anybody who may tag can write a command here
-  const other = (tags[BOUND_TAG] ?? '').replaceAll(/[^\w./-]/g, '_');
-  return asked(of, id, `drctl has seen claim ${other} on ${volumeId} at ${startTime.slice(0, 16)}Z`, [
+  const other = (noted.tags[BOUND_TAG] ?? '').replaceAll(/[^\w./-]/g, '_');
+  return asked(of, id, `drctl has seen claim ${other} on ${noted.volumeId} ${seenAt(noted)}`, [
     'if it belongs to that claim, recover that one first, in a run without this claim. drctl then notes whose disk it is',
   ]);
 }

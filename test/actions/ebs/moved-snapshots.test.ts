@@ -152,3 +152,27 @@ test('a note on a snapshot brings no command to the screen', async () => {
   const text = blockedBecause(await planIn(ebsRestore, { namespace: 'shop', claims: ['tmp'] }, still, TOLD));
   expect(text).not.toContain('kubectl delete');
 });
+
+const NOTE = { 'drctl/last-claim': 'shop/files' };
+const rescued = ec2Snapshot('snap-noted', 'vol-static', { startTime: '2026-11-20T11:00:00Z', tags: NOTE });
+
+test.each([
+  ['alone', [rescued]],
+  ['beside an older one with the tags of the claim', [taken('files'), rescued]],
+])('the snapshot of a noted disk that is gone is offered %s', async (_, snapshots) => {
+  const plan = (choose = {}) => planIn(ebsRestore, { ...GIVEN, choose }, { objects: [nodeObject()], snapshots }, TOLD);
+  expect(blockedBecause(await plan())).toMatch(/on vol-static before 2026-11-20T11:00Z.*shop\/files=snap-noted/);
+  expect(JSON.stringify(changesIn(await plan({ files: 'snap-noted' })))).toContain('snap-noted');
+});
+
+test('a snapshot with the note of another claim is not restored by its tags alone', async () => {
+  const snapshots = [taken('files', { 'drctl/last-claim': 'shop/db' })];
+  expect(blockedBecause(await planIn(ebsRestore, GIVEN, { objects: [nodeObject()], snapshots }, TOLD))).toContain(
+    'drctl has seen claim shop/db on vol-files before',
+  );
+});
+
+test('a snapshot whose note and tags name the same claim is restored', async () => {
+  const still = { objects: [nodeObject()], snapshots: [taken('files', NOTE)] };
+  expect(JSON.stringify(changesIn(await planIn(ebsRestore, GIVEN, still, TOLD)))).toContain('snap-files');
+});
