@@ -14,3 +14,11 @@ export function isJson(value: unknown): value is Json {
   if (Array.isArray(value)) return value.every(isJson);
   return Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(isJson);
 }
+
+/** Two maps of fields as one; where both name a field, the second counts. */
+export function merged(one: Json, other: Json | undefined): Json {
+  if (other === undefined) return one;
+  if (!isJsonObject(one) || !isJsonObject(other)) return other;
+  const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
+  return Object.fromEntries(keys.map((key) => [key, merged(one[key] ?? null, other[key])]));
+}

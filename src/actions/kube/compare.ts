@@ -59,14 +59,6 @@ function differenceIn(live: Json, after: Json, named: Json | undefined): { befor
   return Object.keys(sides.after).length === 0 ? undefined : sides;
 }
 
-/** Two maps of fields as one; where both name a field, the second counts. */
-export function merged(one: Json, other: Json | undefined): Json {
-  if (other === undefined) return one;
-  if (!isJsonObject(one) || !isJsonObject(other)) return other;
-  const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
-  return Object.fromEntries(keys.map((key) => [key, merged(one[key] ?? null, other[key])]));
-}
-
 const BOOKKEEPING = ['managedFields', 'resourceVersion', 'generation', 'creationTimestamp', 'uid', 'selfLink'];
 
 /**

@@ -1,15 +1,18 @@
 import { z } from 'zod';
 import { compile } from '../../expr/compile.ts';
 import { isMissingKey } from '../../expr/expression-error.ts';
+import { isActing } from '../../inventory/acting.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
-import { isJsonObject, type Json, type JsonObject } from '../../model/json.ts';
+import { HOLD_NOTES } from '../../model/hold-mark.ts';
+import { isJsonObject, type Json, type JsonObject, merged } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
+import { blindnessOf } from '../argocd/comparison.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { merged, partOf, sameForServer } from './compare.ts';
+import { partOf, sameForServer } from './compare.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, objectShape, refOf } from './object-ref.ts';
 import { showKindOf } from '../next.ts';
@@ -99,7 +102,7 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
     return { effect: 'satisfied', because: `${label} is as it should be` };
   // there is no dry run with `expect`, and a webhook may answer none
   const patched = written ?? (merged(live as unknown as Json, given.patch) as unknown as KubeObject);
-  const held = heldElsewhere(live, patched, situation);
+  const held = heldElsewhere(live, patched, situation) ?? blindThaw(live, patched);
   if (held) return held;
   const change = orRefusal(() =>
     patchObject({
@@ -116,6 +119,18 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
   if (refused !== undefined)
     return { effect: 'blocked', because: `the API refuses ${label} ${refused}`, next, foreseen: [change.made] };
   return { effect: 'changes', items: [{ key: label, changes: [change.made], ready: 1, because: `${label} differs` }] };
+}
+
+/** A patch is no way around `argocd/unfreeze`: nobody knows what an Application syncs once Argo CD can compare it again. */
+function blindThaw(live: KubeObject, patched: KubeObject): Planned | undefined {
+  const isFrozen = live.kind === 'Application' && live.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
+  const why = isFrozen && !isActing(live) && isActing(patched) ? blindnessOf(live) : undefined;
+  if (why === undefined) return undefined;
+  return {
+    effect: 'blocked',
+    because: `this would switch on Application ${live.metadata.name}, which drctl has frozen. Argo CD cannot compare it: ${why}`,
+    next: ['mend the comparison, and use argocd/unfreeze in place of this patch'],
+  };
 }
 
 /** The API refuses a merge patch that names another uid: an object made again under the name is not patched (fact 31). */

@@ -1,9 +1,8 @@
 import pLimit from 'p-limit';
 import { isActing } from '../../inventory/acting.ts';
-import { fieldOf } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { holderOf, holdMarksIn } from '../../model/hold-mark.ts';
-import { isJsonObject } from '../../model/json.ts';
+import { isJsonObject, type Json, merged } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { shortRun } from '../../model/short-run.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -66,7 +65,8 @@ export async function neededOff(
     const live = await executor.world
       .kube(endpoint)
       .get({ apiVersion, kind, name, ...(namespace !== undefined && { namespace }) });
-    if (!live || isActing(live) || !isActing(mergedPatch(live, after) as KubeObject)) return [];
+    if (!live || isActing(live) || !isActing(merged(live as unknown as Json, after) as unknown as KubeObject))
+      return [];
     const holders = Object.values(holdMarksIn(live.metadata.annotations)).filter(({ run }) => run !== recorder.run);
     const lead = `this switches ${labelOf(object)} on`;
     if (holders.length > 0) return [`${lead}, which is stopped for ${holders.map(holderOf).join(', ')}`];
@@ -78,16 +78,6 @@ export async function neededOff(
 
 /** An undo may have thousands of Changes, and each is one read. */
 const AT_ONCE = 8;
-
-/** RFC 7386. A map with nothing but removals in it still makes that map. */
-function mergedPatch(live: unknown, patch: unknown): unknown {
-  if (!isJsonObject(patch)) return patch;
-  const written = Object.entries(patch).map(([key, value]) => [
-    key,
-    mergedPatch(fieldOf(live, key), value) ?? undefined,
-  ]);
-  return { ...(isJsonObject(live) && live), ...Object.fromEntries(written) };
-}
 
 /** An undo brings a protection back by reversing writes. The action that protects may do more by now, or leave an object alone. */
 export function differences(found: Look['found'], undo: readonly Change[]): string[] {

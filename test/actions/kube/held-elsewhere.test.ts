@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { kubePatch } from '../../../src/actions/kube/patch.ts';
 import { kubeScale } from '../../../src/actions/kube/scale.ts';
-import { holdKeyOf, holdTextOf } from '../../../src/model/hold-mark.ts';
+import { HOLD_NOTES, holdKeyOf, holdTextOf } from '../../../src/model/hold-mark.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { blockedBecause, planIn } from '../planning.ts';
@@ -38,4 +38,16 @@ it('kube/patch does not ask for a sync of an Application that is stopped for ano
   const { apiVersion, kind } = live;
   const input = { apiVersion, kind, namespace: 'hub', name: 'it', patch: { operation: { sync: {} } }, expect: 'false' };
   expect(blockedBecause(await planIn(kubePatch, input, { objects: [live] }))).toContain('this would sync');
+});
+
+it.each([
+  ['Unknown', 'blocked'],
+  ['Synced', 'changes'],
+])('kube/patch thaws an Application that is %s: %s', async (status, effect) => {
+  const [apiVersion, kind] = ['argoproj.io/v1alpha1', 'Application'];
+  const metadata = { name: 'it', namespace: 'hub', uid: 'u1', annotations: { [HOLD_NOTES.freeze]: '{}' } };
+  const objects = [{ apiVersion, kind, metadata, spec: {}, status: { sync: { status } } }];
+  const patch = { spec: { syncPolicy: { automated: {} } } };
+  const input = { apiVersion, kind, namespace: 'hub', name: 'it', patch, expect: 'false' };
+  expect(await planIn(kubePatch, input, { objects })).toMatchObject({ effect });
 });
