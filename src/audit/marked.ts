@@ -1,6 +1,7 @@
 import { RESOURCE_SET } from '../actions/elsewhere.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
-import { isKept, trackedBy } from '../consequences/rules/argocd-resources.ts';
+import { isKept } from '../consequences/rules/argocd-resources.ts';
+import { trackedBy } from '../consequences/rules/argocd-tracking.ts';
 import { tellsFlux } from '../consequences/rules/flux-resources.ts';
 import type { Thing } from '../consequences/thing.ts';
 

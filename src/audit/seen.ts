@@ -1,6 +1,6 @@
 import { concerns } from '../actions/velero/survey.ts';
 import type { ClusterView } from '../consequences/cluster-view.ts';
-import { trackedBy } from '../consequences/rules/argocd-resources.ts';
+import { trackedBy } from '../consequences/rules/argocd-tracking.ts';
 import type { Thing } from '../consequences/thing.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import type { Accident } from './accidents.ts';

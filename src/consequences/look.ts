@@ -1,7 +1,6 @@
 import pLimit from 'p-limit';
 import { kubeWriteOf } from '../changes/index.ts';
 import { CONTROLLER_KINDS, DATA_KINDS, type KindRead } from '../inventory/controller-kinds.ts';
-import { fieldOf } from '../inventory/fields.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, type Stray, straysIn } from '../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
@@ -24,7 +23,7 @@ import { definitionsOf, deployedDefinitions } from './definitions.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
 import { deployersOnHub, showsArgocd } from './hub.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
-import { SETTINGS } from './rules/argocd-resources.ts';
+import { SETTINGS } from './rules/argocd-tracking.ts';
 import { placesOfClaims } from './rules/claim-makers.ts';
 import { FREE, LOOSE_DISK } from './rules/empty-volumes.ts';
 import { isCustom } from '../inventory/custom-kinds.ts';
@@ -208,7 +207,7 @@ async function writtenIn(changes: readonly Change[], kube: KubeReader): Promise<
   return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
-/** They say how Argo CD knows its own: read where a Change writes an Application, or a label by which it may know something, or takes an owner away. */
+/** They say how Argo CD knows its own objects. They lie beside its Applications. */
 async function settingsIn(
   changes: readonly Change[],
   listed: readonly KubeObject[],
@@ -216,11 +215,7 @@ async function settingsIn(
 ): Promise<KubeObject[]> {
   const isArgo = (apiVersion = ''): boolean => groupOf(apiVersion) === 'argoproj.io';
   const written = changes.filter(({ object }) => isArgo(object.apiVersion)).flatMap(({ object }) => object.namespace ?? []); // prettier-ignore
-  const isLabelled = changes.some(
-    ({ after }) =>
-      after === null || ['labels', 'ownerReferences'].some((field) => fieldOf(after, 'metadata', field) !== undefined),
-  );
-  const all = isLabelled ? listed.flatMap((one) => (isArgo(one.apiVersion) ? (one.metadata.namespace ?? []) : [])) : [];
+  const all = listed.flatMap((one) => (isArgo(one.apiVersion) ? (one.metadata.namespace ?? []) : []));
   const found = [...new Set([...written, ...all])].map((namespace) =>
     kube.get({ apiVersion: 'v1', kind: 'ConfigMap', name: SETTINGS, namespace }).catch(unlessForbidden),
   );

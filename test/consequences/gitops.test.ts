@@ -47,7 +47,7 @@ describe('an Argo CD Application that prunes', () => {
     expect(after(world, patching(app, { spec: { source: { path: 'empty' } } }))).toEqual(ASKS);
   });
 
-  test('prunes what a Change gives its mark to, by annotation or, where no object has one, by label', () => {
+  test('prunes what a Change gives its mark to, by annotation or by label', () => {
     const app = application({ resources: [] });
     const [claim, volume] = claimed('uploads', 'Delete') as [KubeObject, KubeObject];
     const id = 'shop:/PersistentVolumeClaim:shop/uploads';
@@ -55,10 +55,6 @@ describe('an Argo CD Application that prunes', () => {
     const annotation = patching(claim, { metadata: { annotations: { 'argocd.argoproj.io/tracking-id': id } } });
     expect(after([app, claim, volume], annotation)).toEqual(MAY);
     expect(after([app, claim, volume], label)).toEqual(MAY);
-    const tracked = make('v1 ConfigMap shop/a', {
-      annotations: { 'argocd.argoproj.io/tracking-id': 'shop:/ConfigMap:shop/a' },
-    });
-    expect(after([app, claim, volume, tracked], label)).toEqual([]);
     const settings = make('v1 ConfigMap argocd/argocd-cm', {});
     const byOwnLabel = { ...settings, data: { 'application.instanceLabelKey': 'example.com/app' } };
     const own = patching(claim, { metadata: { labels: { 'example.com/app': 'shop' } } });
@@ -250,7 +246,8 @@ test('Argo CD that goes by label takes a Helm release of the same name for its o
   const refused = (objects: KubeObject[]) => after(objects, made).filter((one) => one.includes('lost'));
   expect(refused([settings('label'), ...world])).toEqual(MAY);
   expect(refused([settings('annotation'), ...world])).toEqual([]);
-  expect(refused(world)).toEqual([]);
+  // the annotation of an Application that is not here says nothing of this Argo CD
+  expect(refused(world)).toEqual(MAY);
 });
 
 test('Argo CD that is no longer told to go by annotation may go by label, and prune', () => {

@@ -51,6 +51,6 @@ describe('the law of no loss', () => {
     // a question is no refusal
     const alarms = everyday.filter(({ word }) => !word.performed && !word.wasAsked);
     const said = alarms.map(({ requests, word }) => `${JSON.stringify(requests)}: ${word.because}`);
-    expect(said.slice(Math.floor(everyday.length / 100))).toEqual([]);
+    expect(said.length, said.join('\n')).toBeLessThanOrEqual(everyday.length / 100);
   });
 });

@@ -22,17 +22,15 @@ import { doubtsAbout } from './reach.ts';
 import { mayStart, startsArgocd } from './started.ts';
 import {
   forces,
-  goesByLabel,
   hooksRunningFor,
   isKept,
   managedBy,
   mayTakeAlong,
   optionsOf,
   orphansIn,
-  marks,
-  trackedBy,
   type Managed,
 } from './argocd-resources.ts';
+import { goesByLabel, marks, isAnnotatedFor, isLabelledFor, isTrackedFor } from './argocd-tracking.ts';
 import { ownerless } from './argocd-ownerless.ts';
 import { outsideOf } from './outside-data.ts';
 
@@ -107,14 +105,13 @@ function allowed({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
 
 /** Given the mark of an Application whose source does not have it, an object is pruned. */
 function taken(was: Thing, is: Thing, view: ClusterView): Reaction[] {
-  const owner = trackedBy(is);
-  // where Argo CD goes by annotation, a label alone says nothing: Helm writes the same one
-  if (owner === undefined && !goesByLabel(view)) return [];
-  if (owner !== undefined && owner === trackedBy(was)) return [];
+  // where Argo CD goes by annotation, a label says nothing: Helm writes the same one
+  const getsMark = (one: Thing): boolean =>
+    (isAnnotatedFor(one, is) && !isAnnotatedFor(one, was)) ||
+    (isLabelledFor(one, is, view) && !isLabelledFor(one, was, view) && goesByLabel(view));
   return view
     .ofKind(ARGO, 'Application')
-    .filter((one) => pruningOf(one) !== undefined && marks(one, is, view) && !isKept(is, 'Prune'))
-    .filter((one) => owner !== undefined || !marks(one, was, view))
+    .filter((one) => pruningOf(one) !== undefined && getsMark(one) && !isKept(is, 'Prune'))
     .map((one) => ({
       thing: is,
       through: `it gets the mark of ${nameOf(one)}, which prunes what is not in its source`,
@@ -141,10 +138,10 @@ function unkept(was: Thing, is: Thing, view: ClusterView): Reaction[] {
  * set or all that an Application deploys, the other rules say.
  */
 function prunedAtOnce(made: Thing, view: ClusterView): Reaction[] {
-  if (isKept(made, 'Prune') || (trackedBy(made) === undefined && !goesByLabel(view))) return [];
+  if (isKept(made, 'Prune')) return [];
   return view
     .ofKind(ARGO, 'Application')
-    .filter((one) => pruningOf(one) !== undefined && marks(one, made, view))
+    .filter((one) => pruningOf(one) !== undefined && isTrackedFor(one, made, view))
     .filter((one) => isMissingIn(one, made) || !isCompared(one))
     .map((one) => ({
       thing: made,
@@ -339,9 +336,14 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
     ? 'it: it is not in its source'
     : 'whatever its source does not have now, and nobody has compared that';
   const through = `${nameOf(application)} prunes ${why}`;
-  return managedBy(application, view)
-    .filter(({ thing, prunable }) => !isKept(thing, 'Prune') && (prunable || !known))
-    .map((one) => ({ ...reactionOf(one, through), ...(!known && { may: true as const }) }))
+  const unprotected = managedBy(application, view).filter(({ thing }) => !isKept(thing, 'Prune'));
+  const late = `it has the mark of ${nameOf(application)}, which has not compared it yet, and prunes what its source does not have`;
+  return unprotected
+    .flatMap((one): Reaction | [] => {
+      if (!known) return { ...reactionOf(one, through), may: true };
+      if (one.prunable) return reactionOf(one, through);
+      return one.isUncompared ? { thing: one.thing, through: late, guess: true } : [];
+    })
     .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one))
     .concat(outsideOf(application, known ? 'prunable' : 'all', through));
 }

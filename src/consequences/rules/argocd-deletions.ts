@@ -2,7 +2,8 @@ import { isCascadeFinalizer } from '../../model/cascade.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
-import { goesByLabel, isKept, marks, trackedBy } from './argocd-resources.ts';
+import { isKept } from './argocd-resources.ts';
+import { isTrackedFor } from './argocd-tracking.ts';
 
 export function cascades({ object }: Thing): boolean {
   return (object.metadata.finalizers ?? []).some(isCascadeFinalizer);
@@ -11,9 +12,7 @@ export function cascades({ object }: Thing): boolean {
 /** An Application that is being deleted deletes all that bears its mark, until nothing is left: also what gets the mark meanwhile, or loses `Delete=false`. */
 export function takenAlong({ was }: ObjectEvent, is: Thing, view: ClusterView): Reaction[] {
   const goes = (application: Thing, thing: Thing): boolean =>
-    (trackedBy(thing) !== undefined || goesByLabel(view)) &&
-    marks(application, thing, view) &&
-    !isKept(thing, 'Delete');
+    isTrackedFor(application, thing, view) && !isKept(thing, 'Delete');
   return view
     .terminating()
     .filter((one) => isKind(one, 'argoproj.io', 'Application') && cascades(one))

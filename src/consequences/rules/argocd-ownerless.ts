@@ -2,9 +2,10 @@ import { instancesOf } from '../../inventory/argocd-marks.ts';
 import { listAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
-import { isKind, keyOf, nameOf, type Thing } from '../thing.ts';
+import { isKind, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-deletions.ts';
-import { goesByLabel, isKept, marks, namedIn, trackedBy } from './argocd-resources.ts';
+import { isKept, lists } from './argocd-resources.ts';
+import { goesByLabel, marks, trackedBy } from './argocd-tracking.ts';
 import { claimsOutside } from './stateful-set-claims.ts';
 
 /**
@@ -49,11 +50,5 @@ function freedBy({ was, is, orphans }: ObjectEvent, view: ClusterView): Thing[] 
   const claims = isKind(was, 'apps', 'StatefulSet') ? claimsOutside(was, 0, view) : [];
   return [...new Set([...claims, ...(orphans === true ? view.ownedBy(uid) : [])])].filter((one) =>
     ownersOf(one).every((owner) => owner.uid === uid),
-  );
-}
-
-function lists({ object }: Thing, thing: Thing): boolean {
-  return listAt(object, 'status', 'resources').some(
-    (one) => keyOf({ ...thing, object: namedIn(one) }) === keyOf(thing),
   );
 }

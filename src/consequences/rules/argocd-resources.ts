@@ -1,16 +1,13 @@
 import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
-import { applicationOf } from '../../inventory/deployed.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { isData, keyOf, type Thing } from '../thing.ts';
+import { isData, isHook, keyOf, type Thing } from '../thing.ts';
 import { destinationOf, mayBeForOtherSpoke } from './argocd-destinations.ts';
-
-/** The settings of Argo CD, beside it (argo-cd docs: resource_tracking). */
-export const SETTINGS = 'argocd-cm';
-export const METHOD = 'application.resourceTrackingMethod';
+import { isExcluded, isTrackedFor, marks, trackedBy } from './argocd-tracking.ts';
+import { setsWith } from './stateful-set-claims.ts';
 
 /** An object that an Application deployed. */
 export interface Managed {
@@ -22,6 +19,8 @@ export interface Managed {
   readonly isSynced: boolean;
   /** Its health says that it does not exist. Since 3.0 Argo CD says so only where it is told to (argo-cd docs: upgrading 2.14 to 3.0). */
   readonly isMissing?: boolean;
+  /** It got its mark after the last comparison, which therefore says nothing of it. */
+  readonly isUncompared?: boolean;
   /** Whether it could be looked at. */
   readonly seen: boolean;
   /** It was not seen, and its Application deploys to another cluster than that of Argo CD. */
@@ -46,12 +45,22 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
   for (const one of listAt(application.object, 'status', 'resources'))
     for (const managed of listed(one, application, view)) found.set(keyOf(managed.thing), managed);
   // a new one has no status yet
-  const isByLabel = found.size === 0 && goesByLabel(view);
+  const isNew = found.size === 0;
   for (const thing of view.all()) {
-    if ((isByLabel || trackedBy(thing) !== undefined) && marks(application, thing, view) && !found.has(keyOf(thing)))
-      found.set(keyOf(thing), { thing, kind: thing.object.kind, prunable: false, isSynced: false, seen: true });
+    if (!isTrackedFor(application, thing, view) || found.has(keyOf(thing))) continue;
+    const isUncompared = standsAlone(thing, application, view);
+    if (!isNew && !isUncompared && trackedBy(thing) === undefined) continue;
+    const { kind } = thing.object;
+    found.set(keyOf(thing), { thing, kind, prunable: false, isSynced: false, seen: true, isUncompared });
   }
   return found.size === 0 && isCutOff(application) ? [unlistedOf(application)] : [...found.values()];
+}
+
+/** Argo CD lists each object with its mark that is on the cluster of the Application and has no owner. For a claim, its set counts as one. */
+function standsAlone(thing: Thing, application: Thing, view: ClusterView): boolean {
+  const isThere = isRemote(application) === (thing.endpoint !== application.endpoint);
+  const hasOwner = (thing.object.metadata.ownerReferences ?? []).length > 0 || setsWith(thing, view).length > 0;
+  return isThere && !hasOwner && !isHook(thing) && !isExcluded(thing, view);
 }
 
 /**
@@ -88,25 +97,6 @@ export function hooksRunningFor(application: Thing, view: ClusterView): Managed[
   });
 }
 
-/** Whether Argo CD takes whatever bears the name of an Application as a label, a Helm release too. `gone` has just left the view. */
-export function goesByLabel(view: ClusterView, gone?: Thing): boolean {
-  const methods = view
-    .ofKind('', 'ConfigMap')
-    .filter(({ object }) => object.metadata.name === SETTINGS)
-    .map(({ object }) => textAt(object, 'data', METHOD));
-  return methods.includes('label') || (!methods.some(Boolean) && !(gone && trackedBy(gone)) && !hasTracked(view));
-}
-
-/** By view: asked for each of ten thousand Changes. */
-const TRACKED = new WeakMap<ClusterView, boolean>();
-
-/** Whether any object bears the annotation, as the cluster was found. */
-function hasTracked(view: ClusterView): boolean {
-  const known = TRACKED.get(view) ?? view.all().some((one) => trackedBy(one) !== undefined);
-  TRACKED.set(view, known);
-  return known;
-}
-
 /** Whether it is in the source of an Application, as far as that tells: then a sync makes it anew where it is gone. */
 export function isInSource(application: Thing, thing: Thing, view: ClusterView): boolean {
   const { name } = thing.object.metadata;
@@ -114,7 +104,15 @@ export function isInSource(application: Thing, thing: Thing, view: ClusterView):
     (one) => textAt(one, 'name') === name && keyOf({ endpoint: thing.endpoint, object: namedIn(one) }) === keyOf(thing),
   );
   if (found) return fieldOf(found, 'requiresPruning') !== true;
-  return (trackedBy(thing) !== undefined || goesByLabel(view)) && marks(application, thing, view);
+  return isTrackedFor(application, thing, view);
+}
+
+/** Whether its status lists the object. */
+export function lists({ object }: Thing, thing: Thing): boolean {
+  return listAt(object, 'status', 'resources').some(
+    (one) =>
+      textAt(one, 'name') === thing.object.metadata.name && keyOf({ ...thing, object: namedIn(one) }) === keyOf(thing),
+  );
 }
 
 /** An entry of `status.resources`, as an object with its kind and name alone. */
@@ -195,27 +193,6 @@ const HOLDERS = new Set([
  */
 export function mayTakeAlong({ apiVersion, kind }: KubeObject): boolean {
   return HOLDERS.has(kind) || isOfDatabase(apiVersion, kind);
-}
-
-/** The label that Argo CD recommends for itself, and the setting that names another one (argo-cd docs: resource_tracking). */
-const OWN_LABEL = 'argocd.argoproj.io/instance';
-const LABEL_KEY = 'application.instanceLabelKey';
-
-/** Whether an object bears the mark of this Application: an annotation or, by the older way, a label. */
-export function marks({ object }: Thing, thing: Thing, view: ClusterView): boolean {
-  const { name, namespace = '' } = object.metadata;
-  const { labels = {} } = thing.object.metadata;
-  const chosen = view.ofKind('', 'ConfigMap').flatMap((one) => textAt(one.object, 'data', LABEL_KEY) ?? []);
-  const owners = [
-    trackedBy(thing) ?? labels['app.kubernetes.io/instance'],
-    ...[OWN_LABEL, ...chosen].map((key) => labels[key]),
-  ];
-  return owners.includes(name) || owners.includes(`${namespace}_${name}`);
-}
-
-/** The Application that deployed it, by its annotation. */
-export function trackedBy({ object }: Thing): string | undefined {
-  return applicationOf(object);
 }
 
 /** `Prune=false` and `Delete=false` each protect from one of the two; Helm's word protects from both. */

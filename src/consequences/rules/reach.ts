@@ -8,7 +8,8 @@ import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
-import { DEPLOYERS, isRemote, leftBehind, managedBy, marks, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import { DEPLOYERS, isRemote, leftBehind, managedBy, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import { marks } from './argocd-tracking.ts';
 import { farClaimsOf } from './far-claims.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {

@@ -1,7 +1,7 @@
 import { textsAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
-import { trackedBy } from './argocd-resources.ts';
+import { trackedBy } from './argocd-tracking.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
 
 /** Velero takes each name that kubectl takes: singular, plural, short, with a group or without (velero: pkg/discovery, `ResourceFor`). */

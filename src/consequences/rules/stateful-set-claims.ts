@@ -8,7 +8,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
-import { marks } from './argocd-resources.ts';
+import { marks } from './argocd-tracking.ts';
 
 /**
  * `persistentVolumeClaimRetentionPolicy`: with `whenScaled: Delete` the claims of members that are scaled away go, with
