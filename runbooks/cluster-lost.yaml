@@ -69,7 +69,7 @@ phases:
               StatefulSet,
               Stateless,
               Entrance,
-              HorizontalPodAutoscaler,
+              Autoscaler,
               PersistentVolume,
               PersistentVolumeClaim,
               # an operator would make the claims of its database anew
@@ -123,7 +123,7 @@ phases:
         uses: kube/apply
         with:
           path: '${{ params.manifests }}'
-          exclude: [Stateless, Entrance, HorizontalPodAutoscaler, PersistentVolume, PersistentVolumeClaim]
+          exclude: [Stateless, Entrance, Autoscaler, PersistentVolume, PersistentVolumeClaim]
       - id: stateful-ready
         title: Wait until all their members are ready
         uses: kube/wait

@@ -20,7 +20,7 @@ export const applyInput = z.strictObject({
     .array(z.string().min(1))
     .default([])
     .describe(
-      'Left out: a Kind, Kind/name, or a group: CustomResource, Stateless (workloads other than StatefulSets and databases), Entrance (Ingress and routes)',
+      'Left out: a Kind, Kind/name, or a group: CustomResource, Stateless (workloads other than StatefulSets and databases), Entrance (Ingress and routes), Autoscaler (also of KEDA)',
     ),
   allow: z
     .array(z.enum(['PersistentVolume', 'PersistentVolumeClaim']))

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
+import { autoscaledIn, withReplicasOf } from '../../inventory/autoscalers.ts';
 import { ORDERS } from '../../inventory/custom-kinds.ts';
 import { numberAt, fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
@@ -105,7 +106,8 @@ export async function observeApply(
   const { once, twice } = onceEach(placed);
   const chosen = once.filter(({ key }) => !only || only.includes(key));
   const namespaces = await namespaceStates(placed, kube);
-  const wanted = await Promise.all(chosen.map((one) => limit(() => withLive(one, given, situation, kube, namespaces))));
+  const around = { kube, namespaces, isAutoscaled: autoscaledIn(read.map(({ object }) => object)) };
+  const wanted = await Promise.all(chosen.map((one) => limit(() => withLive(one, given, situation, around))));
   const begun = wanted.filter(({ live, namespaced, object }) => !live && !(namespaced && !object.metadata.namespace));
   const databases = begun.filter(({ object, leaving }) => operatorOf(object) && !leaving);
   const grown = withNewPools(begun);
@@ -272,12 +274,17 @@ export function namespaceStateOf(namespace: KubeObject | undefined): NamespaceSt
   };
 }
 
+interface Around {
+  readonly kube: KubeReader;
+  readonly namespaces: Readonly<Record<string, NamespaceState>>;
+  readonly isAutoscaled: (workload: KubeObject) => boolean;
+}
+
 async function withLive(
   placed: Wanted,
   given: ApplyInput,
   situation: Situation,
-  kube: KubeReader,
-  namespaces: Readonly<Record<string, NamespaceState>>,
+  { kube, namespaces, isAutoscaled }: Around,
 ): Promise<Wanted> {
   const { apiVersion, kind, metadata } = placed.object;
   const { name, namespace } = metadata;
@@ -287,8 +294,8 @@ async function withLive(
   const leaving = live?.metadata.deletionTimestamp !== undefined || place?.terminating === true;
   if (leaving) return { ...placed, leaving };
   if (live && given.mode === 'apply' && wouldSwitchOn(placed.object, live)) return { ...placed, live, isHeld: true };
-  const kept = live && withClaimsKept(placed.object, live);
-  const one: Wanted = { ...placed, ...kept };
+  const object = live && isAutoscaled(live) ? withReplicasOf(live, placed.object) : placed.object;
+  const one: Wanted = { ...placed, object, ...(live && withClaimsKept(object, live)) };
   const nowhere = place !== undefined && !place.exists;
   const enough = live !== undefined && (given.mode === 'create' || holds(live, one.object));
   const isRefused = one.object.kind === 'Secret' && isUnfit(one.object['data']);

@@ -1,3 +1,4 @@
+import { AUTOSCALERS } from '../../inventory/autoscalers.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -13,6 +14,7 @@ const GROUPS = new Map<string, (object: KubeObject) => boolean>([
   ['CustomResource', hasDefinition],
   ['Stateless', ({ apiVersion, kind }) => STATELESS.has(kind) || groupOf(apiVersion) === 'serving.knative.dev'],
   ['Entrance', ({ kind }) => ENTRANCE.test(kind)],
+  ['Autoscaler', ({ kind }) => AUTOSCALERS.includes(kind)],
 ]);
 
 /** Whether one of the names means it: `Kind`, `Kind/name`, or the word for a group of kinds. */

@@ -1,3 +1,4 @@
+import { autoscaledIn } from '../../inventory/autoscalers.ts';
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { ExpectedClaim, Uses } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
@@ -36,8 +37,10 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
     manifests.filter(({ kind }) => kind === 'PersistentVolumeClaim'),
     sources.impactAt,
   );
-  for (const claim of [...manifests, ...own].flatMap((manifest) => claimsIn(manifest, namespace, sources.awaited)))
-    claims.set(claim.name, claim);
+  const isScaled = scaledByOthersIn(manifests);
+  for (const manifest of [...manifests, ...own])
+    for (const claim of claimsIn(manifest, namespace, isScaled(manifest) ? sources.awaited : []))
+      claims.set(claim.name, claim);
   for (const claim of sources.further ?? []) if (!claims.has(claim.name)) claims.set(claim.name, claim);
   for (const claim of claimsOfOperators(manifests, claims, sources)) claims.set(claim.name, claim);
   const dumped = volumesByClaim(manifests, namespace, sources.impactAt);
@@ -57,6 +60,12 @@ export function expectedClaimsOf(sources: ClaimSources, manifests: readonly Kube
       dumpedOn: dumped.get(`${namespace}/${claim.name}`),
     }),
   }));
+}
+
+/** Tells the StatefulSets whose members an autoscaler counts: one of the manifests aims at the set, or its own leaves `replicas` out. */
+export function scaledByOthersIn(manifests: readonly KubeObject[]): (manifest: KubeObject) => boolean {
+  const isAutoscaled = autoscaledIn(manifests);
+  return (one) => one.kind === 'StatefulSet' && (numberAt(one, 'spec', 'replicas') === undefined || isAutoscaled(one));
 }
 
 /** An operator makes the claims of its databases itself: volumes name them. Each gets what the operator looks for, unless it has it. */
@@ -108,7 +117,7 @@ function ordinalNames(sets: Readonly<Record<string, Readonly<Record<string, numb
   );
 }
 
-/** The claims that a manifest is or will bring about, in this namespace; a manifest without a namespace counts as in it. */
+/** The claims that a manifest is or will bring about, in this namespace; a manifest without a namespace counts as in it. A set also gets those of `awaited` that have its name. */
 export function claimsIn(manifest: KubeObject, namespace: string, awaited: readonly string[] = []): ExpectedClaim[] {
   if ((manifest.metadata.namespace ?? namespace) !== namespace) return [];
   if (manifest.kind === 'PersistentVolumeClaim' && manifest.apiVersion === 'v1')
@@ -126,10 +135,7 @@ function claimsOfSet(set: KubeObject, namespace: string, awaited: readonly strin
     const labels = { ...stringsOf(fieldOf(template, 'metadata', 'labels')), ...selector };
     const stem = `${name}-${set.metadata.name}-`;
     // where an autoscaler says how many there are, the manifest does not: the volumes do
-    const known =
-      replicas === undefined
-        ? awaited.filter((one) => /^\d+$/.test(one.slice(stem.length)) && one.startsWith(stem))
-        : [];
+    const known = awaited.filter((one) => /^\d+$/.test(one.slice(stem.length)) && one.startsWith(stem));
     const members = ordinalsOf(set, replicas ?? 1).map((ordinal) => `${stem}${ordinal}`);
     return [...new Set([...members, ...known])].map((claim) => ({
       ...claimOf(template, { namespace, name: claim }),

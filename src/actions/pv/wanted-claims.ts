@@ -2,7 +2,6 @@ import { z } from 'zod';
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { usesIn } from '../../inventory/dumped-uses.ts';
-import { numberAt } from '../../inventory/fields.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { namesPrimary, operatorOf } from '../../inventory/operators/index.ts';
 import { choicesIn } from '../../inventory/choices.ts';
@@ -12,7 +11,7 @@ import { agreedIn } from '../../inventory/several-dumps.ts';
 import { claimNamesIn } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
-import { expectedClaimsOf } from './expected-claims.ts';
+import { expectedClaimsOf, scaledByOthersIn } from './expected-claims.ts';
 import { furtherMembers } from './further-members.ts';
 
 const count = z.int().min(1).max(10_000);
@@ -66,7 +65,8 @@ export async function wantedClaims(
   const databases = objects.filter(
     (one) => operatorOf(one) && (one.metadata.namespace ?? given.namespace) === given.namespace,
   );
-  const awaited = databases.length > 0 || objects.some(isScaledByOthers) ? await awaitedFor(databases, objects) : [];
+  const awaited =
+    databases.length > 0 || objects.some(scaledByOthersIn(objects)) ? await awaitedFor(databases, objects) : [];
   const named = [...(given.claims ?? []), ...alsoIn(objects)];
   const further = await furtherMembers(objects, given.namespace, world.kube(situation.endpoint), situation.impactAt);
   const uses = usesIn(
@@ -126,11 +126,6 @@ export function isWhole({
   manifests,
 }: Pick<Wanted, 'claims' | 'statefulSets' | 'manifests'>): boolean {
   return manifests !== undefined && claims === undefined && statefulSets === undefined;
-}
-
-/** An autoscaler says how many members there are: the manifest leaves it out. */
-function isScaledByOthers(manifest: KubeObject): boolean {
-  return manifest.kind === 'StatefulSet' && numberAt(manifest, 'spec', 'replicas') === undefined;
 }
 
 /** What a person said on the command line wins over what the runbook says. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { AUTOSCALERS } from '../../inventory/autoscalers.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -18,7 +19,7 @@ export const autoscaler: ConsequenceRule = {
   name: 'autoscaler',
   controller: 'HorizontalPodAutoscaler controller',
   foresees: 'an autoscaler with another range takes members away, and their claims where the set says so',
-  concerns: ({ object }) => ['HorizontalPodAutoscaler', 'ScaledObject'].includes(object.kind),
+  concerns: ({ object }) => AUTOSCALERS.includes(object.kind),
   react({ was, is }: ObjectEvent, view): Reaction[] {
     if (was && !is) return scaledBack(was, view);
     if (!is || !(isKind(is, 'autoscaling', 'HorizontalPodAutoscaler') || isKind(is, 'keda.sh', 'ScaledObject')))

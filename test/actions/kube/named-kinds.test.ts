@@ -12,7 +12,11 @@ test.each([
   ['postgresql.cnpg.io/v1 Cluster', ['CustomResource']],
   ['networking.k8s.io/v1 Ingress', ['Entrance']],
   ['gateway.networking.k8s.io/v1 HTTPRoute', ['Entrance']],
+  ['autoscaling/v2 HorizontalPodAutoscaler', ['Autoscaler']],
+  ['keda.sh/v1alpha1 ScaledObject', ['CustomResource', 'Autoscaler']],
 ])('%s belongs to the groups %j', (what, groups) => {
   const object = make(`${what} shop/x`);
-  expect(['CustomResource', 'Stateless', 'Entrance'].filter((name) => isNamed(object, [name]))).toEqual(groups);
+  expect(['CustomResource', 'Stateless', 'Entrance', 'Autoscaler'].filter((name) => isNamed(object, [name]))).toEqual(
+    groups,
+  );
 });
