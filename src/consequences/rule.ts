@@ -21,7 +21,7 @@ export interface ObjectEvent {
 /** What a controller does because of an event. */
 export interface Reaction {
   readonly thing: Thing;
-  /** Who does it, and why, as one sentence without its object. */
+  /** Who does it, and why, as one sentence without its object. It has no kubectl command: a rule does not know the context. */
   readonly through: string;
   /** Absent: `deletes`. */
   readonly effect?: Consequence['effect'];

@@ -128,6 +128,7 @@ describe('an order that writes over data is asked about, also under policy Retai
     ['k8s.mariadb.com/v1alpha1 Restore', {}],
     ['stash.appscode.com/v1beta1 RestoreSession', {}],
     ['postgres-operator.crunchydata.com/v1beta1 PostgresCluster', restore(true)],
+    ['volsync.backube/v1alpha1 ReplicationDestination', { restic: { destinationPVC: 'wiki' } }],
     ['pgv2.percona.com/v2 PerconaPGCluster', { dataSource: { pgbackrest: {} } }],
   ])('when it is made: %s', (kind, spec) => {
     expect(after(world, applying(make(`${kind} shop/march`, { spec }), true))).toEqual(asked);

@@ -90,6 +90,7 @@ export function withoutDisks(
               `disks of ${namespace} have tags of cluster ${others.join(' or ')}. Only if this cluster takes the place of that one: --lost-cluster NAME`,
             ]),
         SEE_DISKS,
+        `if you know a disk or a snapshot of a claim: --choose ${namespace}/CLAIM=ID`,
         'if all disks are gone, leave this step out. It then does nothing for a disk that you find later: --skip STEP --because "…"',
       ],
       evidence: doubtsEvidence(disks),

@@ -64,7 +64,7 @@ export function blocked(refused: readonly Refusal[]): Extract<Planned, { effect:
   const [first] = refused;
   const more = refused.length > 1 ? ` (and ${refused.length - 1} more)` : '';
   const guards = refused.flatMap(({ guard }) => guard ?? []);
-  const next = first?.next ?? [`mend that in ${first?.file ?? 'the file'}, or leave the object out ("exclude")`];
+  const next = first?.next ?? [`mend that in ${first?.file ?? 'the file'}, or take the object out of the manifests`];
   return {
     effect: 'blocked',
     because: `${first?.text ?? ''}${more}`,
@@ -100,7 +100,7 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | undef
   const now = numberAt(live, 'spec', 'replicas') ?? 0;
   return replicas >= now
     ? `if the file is right: ${commandLine(['kubectl', '-n', namespace, 'scale', `${object.kind.toLowerCase()}/${name}`, `--replicas=${replicas}`])}`
-    : `it runs ${now} members, and the file says ${replicas}: correct the file, or leave the object out ("exclude")`;
+    : `it runs ${now} members, and the file says ${replicas}: correct the file, or take the object out of the manifests`;
 }
 
 /** What the API said against it, and what a person can do or decide about that. */

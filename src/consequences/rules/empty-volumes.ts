@@ -2,7 +2,6 @@ import { classNameOf } from '../../inventory/class-name.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { REBOUND } from '../../model/hold-mark.ts';
-import { commandLine } from '../../model/quote.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -45,12 +44,10 @@ export const emptyVolumes: ConsequenceRule = {
     const [free] = made?.named ? freeVolumes(is, view) : [];
     if (free) {
       const { volume, claim } = free;
-      const [namespace = '', name = ''] = claim.split('/');
-      const reserve = JSON.stringify({ spec: { claimRef: { namespace, name } } });
       return [
         empty(
           is,
-          `${nameOf(volume)} has the data of ${claim}, is free, and Kubernetes may give it to this. Reserve it: ${commandLine(['kubectl', 'patch', 'pv', volume.object.metadata.name, '-p', reserve])}`,
+          `${nameOf(volume)} has the data of ${claim}, is free, and Kubernetes may give it to this. Reserve it first: put that claim back (pv/rebind), or name it in the claimRef of the volume`,
         ),
       ];
     }
@@ -69,8 +66,9 @@ function remedyOf(maker: Thing, volume: Thing): string {
   if (isLoose(volume) && DEPLOYERS.has(maker.object.kind))
     return ': recover that claim first, as namespace-deleted does';
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
-  if (isUnnamed) return ': add a manifest of that claim, for pv/rebuild and pv/rebind';
   const [namespace, name] = ['namespace', 'name'].map((field) => textAt(volume.object, 'spec', 'claimRef', field));
+  if (isUnnamed)
+    return `: add a manifest of that claim, for pv/rebuild and pv/rebind. If the operator asks for another name now, use that one, with --choose ${namespace ?? ''}/NEW-CLAIM=${volume.object.metadata.name}`;
   const choice =
     name === undefined
       ? ''

@@ -20,13 +20,23 @@ export function mayWriteOver(was: Thing | undefined, is: Thing): boolean {
   return ordersIn(after).some((one) => !orders.includes(one));
 }
 
-/** Crunchy restores in place by `restore.enabled`, and from a `dataSource`. CloudNativePG drops a database, a role or a schema that says `ensure: absent`. */
+/**
+ * Crunchy restores in place by `restore.enabled`, and from a `dataSource`. VolSync writes into its `destinationPVC`. CloudNativePG drops a
+ * database, a role or a schema that says `ensure: absent`.
+ */
 function ordersIn(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(ordersIn);
   if (!isJsonObject(value)) return [];
   const restore = fieldOf(value, 'restore', 'enabled') === true ? [JSON.stringify(value['restore'])] : [];
   const dropped = value['ensure'] === 'absent' ? [`absent ${JSON.stringify(value['name'] ?? '')}`] : [];
-  return [...restore, ...restoreSourcesIn(value), ...dropped, ...Object.values(value).flatMap(ordersIn)];
+  const into = textAt(value, 'destinationPVC') ?? [];
+  return [
+    ...restore,
+    ...restoreSourcesIn(value),
+    ...dropped,
+    ...[into].flat(),
+    ...Object.values(value).flatMap(ordersIn),
+  ];
 }
 
 /**

@@ -47,9 +47,9 @@ export const safeguards: ConsequenceRule = {
         : [];
     }
     if (is?.object.kind !== 'Secret' || !isLess(was, is)) return [];
-    const { name, namespace = '' } = is.object.metadata;
-    const save = `kubectl -n ${namespace} get secret ${name} -o yaml > ${name}.yaml`;
-    return [asked(is, `a value that it has now is kept nowhere else by drctl; if it may be needed: ${save}`)];
+    return [
+      asked(is, 'drctl keeps no copy of the values that it has now. If one may be needed, save this Secret first'),
+    ];
   },
 };
 
