@@ -152,3 +152,22 @@ test('one way into Argo CD does not hide a worse one', () => {
   const raise = patching(rbac, { data: { 'policy.csv': 'g, role:org-dev, role:admin' } });
   expect(after([rbac], raise).join()).toContain('exposes');
 });
+
+test('a role that takes in the rights of further roles is open', () => {
+  const role = make('rbac.authorization.k8s.io/v1 ClusterRole everyone');
+  const aggregationRule = { clusterRoleSelectors: [{ matchLabels: { a: 'b' } }] };
+  expect(after([role], patching(role, { aggregationRule }))).toEqual(['ClusterRole everyone: exposes']);
+  const same = { ...role, aggregationRule };
+  expect(after([same], patching(same, { metadata: { labels: { c: 'd' } } }))).toEqual([]);
+});
+
+test.each([
+  ['other:1', ['DaemonSet shop/agent: exposes']],
+  ['agent:2', []],
+])('a privileged pod gets the image %s: another program is open anew, another version is not', (image, expected) => {
+  const specOf = (one: string) => ({
+    template: { spec: { containers: [{ image: one, securityContext: { privileged: true } }] } },
+  });
+  const agent = make('apps/v1 DaemonSet shop/agent', { spec: specOf('agent:1') });
+  expect(after([agent], patching(agent, { spec: specOf(image) }))).toEqual(expected);
+});

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { kubeWriteOf } from '../../changes/index.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { selects } from '../../inventory/label-selector.ts';
@@ -8,6 +9,7 @@ import { BINDINGS, RBAC } from '../bindings.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
+import { programsOf } from './started.ts';
 
 const ROLE = /^(?:Cluster)?Role$/;
 
@@ -25,7 +27,8 @@ export const exposure: ConsequenceRule = {
     !change.object.kind.startsWith('PersistentVolume') && (kubeWriteOf(change)?.verb ?? 'delete') !== 'delete',
   react({ was, is }, view) {
     if (!is) return [];
-    const before = was && !beginsToRun(was, is) ? openingsOf(was) : [];
+    const before =
+      was && !beginsToRun(was, is) && isDeepStrictEqual(programsOf(was), programsOf(is)) ? openingsOf(was) : [];
     const opened = openingsOf(is).filter((one) => !before.includes(one));
     const rights = was ? moreRights(was, is) : boundBefore(is, view);
     return (opened.length === 0 ? rights : opened).map((through) => ({ thing: is, effect: 'exposes', through }));
@@ -41,6 +44,9 @@ function beginsToRun({ object: was }: Thing, { object: is }: Thing): boolean {
 /** A role that is there may be bound already, also to everybody. Its bindings are not read. */
 function moreRights(was: Thing, is: Thing): string[] {
   if (!ROLE.test(is.object.kind)) return [];
+  const [before, after] = [was, is].map(({ object }) => listAt(object, 'aggregationRule', 'clusterRoleSelectors'));
+  if (after?.some((one) => !before?.some((other) => isDeepStrictEqual(one, other))))
+    return ['everybody who has this role gets the rights of further roles (aggregationRule)'];
   const had = new Set(rightsOf(was.object));
   const [first, ...more] = rightsOf(is.object).filter((one) => !had.has(one));
   if (first === undefined) return [];

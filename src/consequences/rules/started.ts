@@ -95,7 +95,7 @@ function isOn(workload: Thing): boolean {
 }
 
 /** Images without their version, and the words that say what runs. Of the options only those count that switch a part off. */
-function programsOf({ object }: Thing): unknown[] {
+export function programsOf({ object }: Thing): unknown[] {
   return listAt(templateOf(object.kind, object), 'spec', 'containers').map((one) => [
     textAt(one, 'image')?.replace(/(?::[^/:@]+)?(?:@.*)?$/, ''),
     [...textsAt(one, 'command'), ...textsAt(one, 'args')].filter((word) => /^(?!-)|^--disable/.test(word)),
