@@ -10,7 +10,7 @@ import {
   tagResource,
 } from '../../src/changes/index.ts';
 import type { Change } from '../../src/model/change.ts';
-import type { JsonObject } from '../../src/model/json.ts';
+import { type JsonObject, merged } from '../../src/model/json.ts';
 import type { ObjectRef } from '../../src/model/object-ref.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import type { Name } from './admin.ts';
@@ -53,11 +53,15 @@ function patchedOf({ target, spelled, patch }: Patch, seen: Seen): Change {
   const object = refOf(target, seen);
   const test = { op: 'test', path: '/metadata/uid', value: object.uid };
   const named = { ...patch, metadata: { ...(patch['metadata'] as JsonObject | undefined), uid: object.uid } };
+  // A whole map replaces what somebody may have put there since, a protection too. So an action tests that there is none.
+  const isNewMap = (key: string): boolean => ['annotations', 'labels'].includes(key) && !fieldOf(live, 'metadata', key);
+  const absent = spelled === 'json' ? Object.keys(patch['metadata'] ?? {}).filter(isNewMap) : [];
+  const tests = absent.map((key) => ({ op: 'test', path: `/metadata/${key}`, value: null }));
   return patchObject({
     object,
     type: spelled === 'apply' ? 'merge' : spelled,
-    patch: spelled === 'json' ? [test, ...operationsOf(live, patch)] : named,
-    before: partOf(live, patch),
+    patch: spelled === 'json' ? [test, ...tests, ...operationsOf(live, patch)] : named,
+    before: absent.reduce((found, key) => merged(found, { metadata: { [key]: null } }), partOf(live, patch)),
     after: patch,
     risk: 'disruptive',
   });
