@@ -74,7 +74,8 @@ export function laterThanDisks(
     if (namespace === undefined || name === undefined) return [];
     const one = { cloud: disk, attachments: [], ...(pv && { pv }) };
     const mayBeEmpty = copies.has(disk.id) || isNewer(one, impactAt === undefined ? {} : { impactAt });
-    const known = { snapshots, impactAt, mayBeEmpty, isUnclear: !pv && unclear.has(disk.id) };
+    const isByHand = isMadeAfter(pv?.createdAt, impactAt);
+    const known = { snapshots, impactAt, mayBeEmpty, isByHand, isUnclear: !pv && unclear.has(disk.id) };
     const [newest] = laterCopies(one, { namespace, name }, known).toSorted((a, b) =>
       b.startTime.localeCompare(a.startTime),
     );

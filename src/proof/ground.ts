@@ -53,7 +53,7 @@ export interface Ground {
   readonly snapshots: ReadonlyMap<string, readonly CloudSnapshot[]>;
   /** PersistentVolumes that were made and bound between the disaster and the run, and that no manifest has. */
   readonly byHand: ReadonlySet<string>;
-  /** PersistentVolumes whose claim was made between the disaster and the run, and not by drctl. */
+  /** PersistentVolumes whose claim was made between the disaster and the run, and not by drctl; and new ones that no manifest has. */
   readonly rebound: ReadonlySet<string>;
   /** By the id of a disk: a copy that may have taken its place before the disaster. */
   readonly successors: ReadonlyMap<string, readonly string[]>;

@@ -206,7 +206,7 @@ async function claimsIn(
   const young = claims.filter(({ createdAt }) => isMadeAfter(createdAt, since));
   const others = young.filter((one) => isBoundByHand(one, { impactAt: since }));
   const again = boundByHand(young, volumes, began);
-  const rebound = boundByHand(others, volumes, began);
+  const rebound = new Set([...boundByHand(others, volumes, began), ...unlisted.map(({ name }) => name)]);
   const taken = disksUnder([...entered, ...volumes.filter(({ name }) => again.has(name))], cloud);
   const bound = volumes.filter(({ phase }) => phase === 'Bound');
   const stand = claimFindings({

@@ -75,7 +75,7 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
   );
 }
 
-/** Somebody has put the claim on an old disk before the run. ebs/restore asks by the same rule, but a runbook may lack that step. */
+/** The claim was put on an old disk by hand, or by a new PersistentVolume. ebs/restore asks by the same rule, but a runbook may lack that step. */
 function besideLaterDisk(
   { namespace, name, volumeName = '' }: ClaimFacts,
   disk: CloudVolume,
@@ -87,7 +87,7 @@ function besideLaterDisk(
   return (
     later && {
       state: 'unseen',
-      text: `Claim ${namespace}/${name} was put on volume ${disk.id} before this run. Snapshot ${later.id} is of ${later.volumeId}, which it may have had later. If the volume is right: --choose ${namespace}/${name}=${disk.id}`,
+      text: `Claim ${namespace}/${name} was put on volume ${disk.id} after the incident start. Snapshot ${later.id} is of ${later.volumeId}, which it may have had later. If the volume is right: --choose ${namespace}/${name}=${disk.id}`,
       look: `aws ec2 describe-snapshots --snapshot-ids ${later.id}`,
     }
   );

@@ -74,3 +74,17 @@ it.each([
   const found = wrongIn(await look({ ...WELL, volumes, snapshots }));
   expect(found.filter((one) => one.includes('has newer data'))).toHaveLength(count);
 });
+
+it.each([
+  [BEFORE, 0],
+  ['2026-11-20T11:00:00Z', 1],
+])('an old copy under a PersistentVolume of %s is beside a later snapshot', async (creationTimestamp, count) => {
+  const objects = (WELL.objects ?? []).map((one) =>
+    one.kind === 'PersistentVolume' ? { ...one, metadata: { ...one.metadata, creationTimestamp } } : one,
+  );
+  const volumes = [disk('vol-0', { snapshotId: 'snap-old', createTime: '2026-11-01T00:00:00Z', tags: OWN_TAGS })];
+  const snapshots = [ec2Snapshot('snap-new', 'vol-gone', { tags: OWN_TAGS, startTime: '2026-11-20T09:00:00Z' })];
+  expect(wrongIn(await look({ objects, volumes, snapshots })).filter((one) => one.includes('snap-new'))).toHaveLength(
+    count,
+  );
+});

@@ -86,8 +86,9 @@ function diskDoubt({ name, claim, disk, pv }: Stray): Chosen['guards'][number] {
   const holder = pv?.claim && `${pv.claim.namespace}/${pv.claim.name}`;
   return {
     guard: { name: 'survivor', object: name, evidence: digestOf({ disk: disk.id }), overridable: true },
-    because: `disk ${name} of claim ${claim.name} is there${protectorNote(disk)}, made at ${disk.createTime}: it may have newer data than any backup`,
+    because: `disk ${name} of claim ${claim.name} is there${protectorNote(disk)}, made at ${disk.createTime}${disk.snapshotId === undefined ? '' : ` from ${disk.snapshotId}`}: it may have newer data than any backup`,
     next: [
+      `see whether it is an older copy: drctl volumes --namespace ${claim.namespace}`,
       holder === undefined
         ? 'make a PersistentVolume over it, then pv/rebind: docs/namespace-deleted.md, "Only the disks are left"'
         : `claim ${holder} has it now: keep the volume (pv/retain), delete that claim, then pv/rebind`,

@@ -30,3 +30,17 @@ it.each([
   const snapshots = [taken('snap-old', '08'), taken('snap-new', '09'), taken('snap-late', '12')];
   expect(((await mindOf({ objects, volumes: [disk], snapshots })) ?? '').includes('is newer')).toBe(isSaid);
 });
+
+it.each([
+  [{}, 'blocked'],
+  [{ 'shop/data': 'vol-1' }, 'changes'],
+])('a new PersistentVolume over an old copy, beside a later snapshot, with choices %j: %s', async (choices, effect) => {
+  const disk = ec2VolumeFor('vol-1', 'data', { snapshotId: 'snap-old', createTime: '2026-11-13T00:00:00Z' });
+  const pv = pvObject({ handle: 'vol-1', claim: 'shop/data', uid: undefined, phase: 'Available' });
+  const objects = [...around, { ...pv, metadata: { ...pv.metadata, creationTimestamp: '2026-11-20T11:00:00Z' } }];
+  const snapshots = [ec2Snapshot('snap-new', 'vol-gone', { tags: disk.tags, startTime: '2026-11-20T09:00:00Z' })];
+  const still = { objects, volumes: [disk], snapshots };
+  const planned = await planIn(pvRebind, { namespace: 'shop', claims: ['data'] }, still, { impactAt, choices });
+  expect(planned.effect).toBe(effect);
+  expect(JSON.stringify(planned).includes('--choose shop/data=snap-new')).toBe(effect === 'blocked');
+});
