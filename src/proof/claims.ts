@@ -81,9 +81,12 @@ function withoutVolume(claims: readonly ClaimFacts[], at: Indexed): Finding[] {
   return claims
     .filter((one) => one.phase === 'Pending' && !isWanted(one, at))
     .filter((one) => isYoung(one.createdAt ?? '', at) && !beganEmpty(one, at))
-    .map(({ namespace, name }) => ({
+    .map(({ namespace, name, dataSource }) => ({
       state: 'unseen',
-      text: `Claim ${namespace}/${name} is new, and has no volume. If it had data before the disaster, that is missing: drctl volumes --namespace ${namespace}`,
+      text:
+        dataSource === undefined
+          ? `Claim ${namespace}/${name} is new, and has no volume. If it had data before the disaster, that is missing: drctl volumes --namespace ${namespace}`
+          : `Claim ${namespace}/${name} has no volume yet. It is to be made from ${dataSource}, and may wait for its first pod: start its workload`,
       look: `kubectl describe pvc -n ${namespace} ${name}`,
     }));
 }

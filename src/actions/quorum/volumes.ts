@@ -36,6 +36,10 @@ export function memberVolume(name: string, facts: Facts, situation: Situation): 
   const { impactAt = '' } = situation;
   const claim = facts.claims.find((one) => one.name === name);
   if (!claim || claim.terminating) return { claim: name, problem: `claim ${name} is not there`, waits: true };
+  if (claim.phase === 'Pending' && claim.dataSource !== undefined) {
+    const problem = `claim ${name} is Pending. It is to be made from ${claim.dataSource}. If its class says WaitForFirstConsumer, that happens only for a pod: start the set before this check, or skip it`;
+    return { claim: name, problem, waits: true };
+  }
   if (claim.phase !== 'Bound' || claim.volumeName === undefined)
     return { claim: name, problem: `claim ${name} is ${claim.phase}`, waits: true };
   const pv = facts.volumes.find((one) => one.name === claim.volumeName);

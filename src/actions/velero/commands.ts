@@ -2,9 +2,15 @@ import type { Planned } from '../../model/action.ts';
 
 const COMMAND = /\bvelero (?:backup|restore|schedule) (?:describe|get|create|delete)\b/g;
 
-/** Each `velero` command of a text, for a Velero in this namespace. The program looks in `velero` unless it is told otherwise. */
+/** A step that `addStepLine` advises. */
+const STEP = /\buses: velero\/\w+, with: \{/g;
+
+/** Each `velero` command and each advised step of a text, for a Velero in this namespace. The program looks in `velero` unless it is told otherwise. */
 export function withVeleroNamespace(text: string, namespace: string): string {
-  return namespace === 'velero' ? text : text.replace(COMMAND, (found) => `${found} -n ${namespace}`);
+  if (namespace === 'velero') return text;
+  return text
+    .replace(COMMAND, (found) => `${found} -n ${namespace}`)
+    .replace(STEP, (found) => `${found}veleroNamespace: ${namespace}, `);
 }
 
 /** The same for all that a step advises. */

@@ -138,7 +138,9 @@ function plan(given: Input, { locations, unfinished, down, only }: Seen, situati
     return {
       effect: 'blocked',
       because: `${writing}. If its storage becomes read-only now, that backup may fail, and its volumes cannot be restored`,
-      next: [`wait until it has ended, and resume: kubectl get backups.velero.io -n ${given.veleroNamespace}`],
+      next: [
+        `wait until it has ended, and resume. One that began days ago hangs, and older backups can expire meanwhile: kubectl get backups.velero.io -n ${given.veleroNamespace}`,
+      ],
       guards,
     };
   const because =

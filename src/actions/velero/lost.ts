@@ -15,8 +15,16 @@ interface Restored {
   readonly backups: readonly BackupFacts[];
 }
 
-/** What is lost between the backup and the disaster, in one sentence. Undefined where that is less than half a minute. */
+/** What the backup does not bring back. Undefined where drctl knows of nothing. */
 export function lostText(restored: Restored, impactAt: string): string | undefined {
+  const { name, scope } = restored.backup;
+  const selected = `Backup ${name} has only objects with certain labels. Claims without these labels do not come back`;
+  const texts = [gapText(restored, impactAt) ?? [], scope.isSelected ? selected : []].flat();
+  return texts.length === 0 ? undefined : texts.join('. ');
+}
+
+/** What is lost between the backup and the disaster, in one sentence. Undefined where that is less than half a minute. */
+function gapText(restored: Restored, impactAt: string): string | undefined {
   const { namespace, expected, claims, inBackup } = restored;
   const used = backupsOf(restored).toSorted((a, b) => (a.startedAt ?? '').localeCompare(b.startedAt ?? ''));
   const gap = Math.round((Date.parse(impactAt) - Date.parse(used[0]?.startedAt ?? '')) / 60_000) * 60_000;

@@ -42,5 +42,6 @@ export function noBackup(
     first && lacking.length > 0
       ? `no backup of ${namespace} takes in ${lacking.join(' and ')}: ${first.name} has ${first.scope.included.join(', ') || 'all others'}`
       : `no complete backup of ${namespace}${by} is known here`;
-  return { because, next };
+  const elsewhere = 'if another Velero has it, give this step that veleroNamespace: kubectl get backups.velero.io -A';
+  return { because, next: first ? next : [...next, elsewhere] };
 }

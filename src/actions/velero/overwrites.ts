@@ -37,7 +37,7 @@ export async function exposedBy(
 ): Promise<Exposed> {
   const { namespace } = given;
   const kube = world.kube(situation.endpoint);
-  const files = brings(given, /^(?:pods?|po)$/)
+  const files = bringsPods(given)
     ? await copiedFiles(namespace, kube, 'PodVolumeBackup')
     : new Map<string, Set<string>>();
   const live = files.size === 0 ? [] : await kube.facts('v1', 'PersistentVolumeClaim', { namespace }, claimFactsOf);
@@ -55,9 +55,9 @@ export async function exposedBy(
   return { claims: new Map(claims), freed: isRisked ? freed.map(({ name }) => name) : [], disks };
 }
 
-function brings({ include, exclude }: Asked, resource: RegExp): boolean {
-  const isAmong = (names: readonly string[]): boolean =>
-    names.some((name) => name === '*' || resource.test(name.toLowerCase()));
+/** Velero writes the files of a backup only into the claims of a pod that it restores (velero docs: file-system-backup, "How Backup and Restore Work"). */
+export function bringsPods({ include, exclude }: Pick<Asked, 'include' | 'exclude'>): boolean {
+  const isAmong = (names: readonly string[]): boolean => names.some((name) => /^(?:\*|pods?|po)$/i.test(name));
   return isAmong(include ?? ['*']) && !isAmong(exclude);
 }
 

@@ -16,6 +16,8 @@ interface Looked {
   readonly veleroNamespace: string;
   /** Milliseconds since 1970, by the clock of the API server. */
   readonly now: number;
+  /** The warning about another Restore that is under way. */
+  readonly busy: string | undefined;
 }
 
 /** Velero begins a restore within moments. After this time, in milliseconds, its pod is worth a look. */
@@ -26,7 +28,7 @@ const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidati
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
 export function outcomeOf(
   restore: KubeObject,
-  { missing, others, claims, expect, namespace, veleroNamespace, now }: Looked,
+  { missing, others, claims, expect, namespace, veleroNamespace, now, busy }: Looked,
 ): Planned {
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
@@ -36,7 +38,8 @@ export function outcomeOf(
     const total = numberAt(restore, 'status', 'progress', 'totalItems');
     const progress = { value, ...(total !== undefined && { total }), unit: 'objects' };
     const isIdle = phase === 'New' && now - Date.parse(creationTimestamp) > IDLE_AFTER;
-    const idle = isIdle ? `: Velero has not begun it. See whether it runs: kubectl get pods -n ${veleroNamespace}` : '';
+    const cause = busy ?? `See whether it runs: kubectl get pods -n ${veleroNamespace}`;
+    const idle = isIdle ? `: Velero has not begun it. ${cause}` : '';
     const because = `waits for restore ${name} (${phase})${idle}`;
     return { effect: 'changes', items: [{ key, changes: [], ready: 0, because, progress }], because };
   }

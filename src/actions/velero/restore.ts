@@ -13,12 +13,12 @@ import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
 import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
-import { emptyFilesDoubts } from './empty-files.ts';
+import { emptyFilesDoubts, withoutPods } from './empty-files.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
 import { lostText } from './lost.ts';
 import { withoutForeign } from './other-clusters.ts';
-import { type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
+import { bringsPods, type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { expectedClaims, input, type Input, selectedClaims } from './restore-input.ts';
 import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
 import { outcomeOf, outlived } from './restore-outcome.ts';
@@ -55,7 +55,7 @@ const LOOKED_AT = [
 interface Seen {
   readonly backups: readonly BackupFacts[];
   /** Only where data is to be restored. */
-  readonly copied?: { readonly disks: CopiedDisks; readonly files: CopiedFiles; readonly left: SnapshotsLeft };
+  readonly copied?: Record<'files' | 'ofPods', CopiedFiles> & { disks: CopiedDisks; left: SnapshotsLeft };
   readonly locations: readonly LocationFacts[];
   readonly schedules: readonly ScheduleHome[];
   readonly restore?: KubeObject;
@@ -152,6 +152,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const copied = brings && {
     disks: await copiedDisks(given.namespace, backups, world),
     files: await copiedFiles(given.namespace, kube),
+    ofPods: bringsPods(given) ? new Map() : await copiedFiles(given.namespace, kube, 'PodVolumeBackup'),
     left: snapshotsLeft(taken),
   };
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
@@ -357,7 +358,8 @@ function refusalOf(given: Input, seen: Seen, chosen: Chosen, situation: Situatio
   const hollow = seen.hollow.filter(({ claim }) => isSelected(claim?.name));
   const inTheWay =
     refusalBeside(survivors, { backup, backups: seen.backups, evidence }, situation) ??
-    withoutDisks(hollow, seen.copied?.disks.get(backup?.name ?? ''), evidence);
+    withoutDisks(hollow, seen.copied?.disks.get(backup?.name ?? ''), evidence) ??
+    (seen.copied && withoutPods(backup, seen.copied, seen.missing));
   if (inTheWay) return inTheWay;
   const doubts = doubtsBeside(backup, seen.better, isSelected);
   const earlier = backup ? all.filter((one) => !survivors.includes(one)).map((one) => givenUpDoubt(one, backup)) : [];

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { addStepLine } from '../../../src/actions/next.ts';
+import { withVeleroNamespace } from '../../../src/actions/velero/commands.ts';
 import { veleroRestore } from '../../../src/actions/velero/restore.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
@@ -116,4 +118,29 @@ it.each<[string, Still, string | undefined]>([
   const still = { ...more, objects: [...objects, filesOf('db'), ...(more.objects ?? [])] };
   const planned = await planIn(veleroRestore, { ...input, volumes: 'restore-data' }, still, { impactAt });
   expect(planned).toMatchObject(guard === undefined ? { effect: 'changes' } : { guards: [{ name: guard }] });
+});
+
+it.each<[JsonObject, string]>([
+  [{ include: ['persistentvolumes', 'persistentvolumeclaims'] }, 'blocked'],
+  [{ exclude: ['Pods'] }, 'blocked'],
+  [{ include: ['persistentvolumes', 'persistentvolumeclaims', 'pods'] }, 'changes'],
+])('a restore of a claim from files, with %j, is %s', async (more, effect) => {
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name: 'db' };
+  const given = { namespace: 'shop', volumes: 'restore-data', expect: [claim], ...more };
+  const planned = await planIn(veleroRestore, given, { objects: [...objects, filesOf('db')] }, { impactAt });
+  expect(planned.effect).toBe(effect);
+  expect(JSON.stringify(planned).includes('only with their pod')).toBe(effect === 'blocked');
+});
+
+it('a backup of certain labels says under LOST that other claims do not come back', async () => {
+  const [location, backup] = objects as [KubeObject, KubeObject];
+  const spec = { includedNamespaces: ['shop'], labelSelector: { matchLabels: { keep: 'yes' } } };
+  const still = { objects: [location, { ...backup, spec }, filesOf('db')] };
+  const planned = await planIn(veleroRestore, { ...input, volumes: 'restore-data' }, still, { impactAt });
+  expect(planned.lost).toContain('Claims without these labels do not come back');
+});
+
+it('an advised step is for the Velero of this one', () => {
+  const advice = addStepLine('velero/location', 'state: read-only');
+  expect(withVeleroNamespace(advice, 'apps')).toContain('with: {veleroNamespace: apps, state: read-only}');
 });

@@ -14,7 +14,17 @@ it.each([
     namespace: 'shop',
     veleroNamespace: 'velero',
     now: 0,
+    busy: undefined,
   };
   const planned = outcomeOf(velero('Restore', 'r', { status: { phase } }), looked);
   expect([planned.effect, planned.mind]).toEqual(['satisfied', mind]);
+});
+
+it('names the Restore behind which its own waits', () => {
+  const none = { missing: [], others: [], claims: [], expect: [], namespace: 'shop', veleroNamespace: 'velero' };
+  const waiting = velero('Restore', 'r', {});
+  const restore = { ...waiting, metadata: { ...waiting.metadata, creationTimestamp: new Date(0).toISOString() } };
+  expect(outcomeOf(restore, { ...none, now: 60_000, busy: 'Restore old is in progress' })).toMatchObject({
+    because: 'waits for restore r (New): Velero has not begun it. Restore old is in progress',
+  });
 });
