@@ -4,6 +4,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { deployersElsewhere, markReads, notHere, otherMarkOf, strangersLeft } from '../elsewhere.ts';
+import { otherActors } from './other-actors.ts';
 import { appliedAgain, operatedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
@@ -169,6 +170,7 @@ function plan(given: Input, { survey, elsewhere, only, strays }: Seen, situation
         setsLeft(survey),
         parentsLeft(survey),
         othersLeft(survey),
+        ...otherActors(applications),
         appliedAgain(applications.map(({ name, annotations }) => ({ name: `Application ${name}`, annotations }))),
       ),
     };

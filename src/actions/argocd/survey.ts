@@ -18,6 +18,7 @@ import {
   prunedBy,
   resourceLabel,
 } from './comparison.ts';
+import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, noteOf } from './note.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, trackedBy } from './parents.ts';
@@ -81,6 +82,8 @@ export interface ApplicationFacts {
   readonly servingHooks: readonly string[];
   /** Who has asked for its last sync, and when. Absent: Argo CD itself, or drctl. */
   readonly askedSync?: { readonly by: string; readonly at: string };
+  /** A program that writes it by server-side apply. */
+  readonly appliedBy?: string;
   readonly terminating: boolean;
   readonly finalizers: readonly string[];
   readonly cascades: boolean;
@@ -309,6 +312,7 @@ function factsOf(
     ...(message !== undefined && { message }),
     servingHooks: servingHooksOf(object),
     ...askedSyncOf(object),
+    ...appliedByOf(object),
     pruned: prunedBy(object),
     terminating: metadata.deletionTimestamp !== undefined,
     finalizers,

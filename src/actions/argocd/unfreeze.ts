@@ -35,6 +35,7 @@ import {
   reasonsAgainst,
   rewritesChildren,
 } from './unfreeze-reasons.ts';
+import { SET_CONTROLLER } from './other-actors.ts';
 import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
 
@@ -109,7 +110,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   );
   // a namespace of the same name on another cluster says nothing
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
-  const namespaces = [...new Set(back.flatMap((one) => placesOf(one, back)))].toSorted();
+  const namespaces = [...new Set([...back, ...rolledOut(survey)].flatMap((one) => placesOf(one, back)))].toSorted();
   const makesOthers = back.some(({ missingBelow }) => missingBelow.length > 0) || wakesEmptySet(survey);
   const [unfinished, anywhere, blank] = await Promise.all([
     unfinishedIn(world, namespaces, situation),
@@ -124,8 +125,23 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
 }
 
 /** The step starts the controller of a set that has no Application. Nobody knows where its new Applications will deploy. */
-function wakesEmptySet({ sets, emptySets }: ArgoSurvey): boolean {
-  return emptySets.length > 0 && sets?.holders?.ours === true && sets.holders.others.length === 0;
+function wakesEmptySet(survey: ArgoSurvey): boolean {
+  return survey.emptySets.length > 0 && startsSets(survey);
+}
+
+function startsSets({ sets }: ArgoSurvey): boolean {
+  return sets?.holders?.ours === true && sets.holders.others.length === 0;
+}
+
+/** With `RollingSync`, a set switches the auto-sync of its Applications off, and syncs them itself. So they go on with its controller. */
+function rolledOut(survey: ArgoSurvey): ApplicationFacts[] {
+  return (startsSets(survey) ? survey.applications : []).filter(
+    ({ set, frozen, cluster, automated, askedSync }) =>
+      set !== undefined &&
+      frozen === undefined &&
+      cluster !== 'other' &&
+      (automated?.['enabled'] === false || askedSync?.by === SET_CONTROLLER),
+  );
 }
 
 /**
@@ -181,6 +197,13 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     ...applications.flatMap((one) => intoOtherCluster(one, survey.all)),
     ...startedByParents(applications, survey.all),
     ...(ofSets ? [ofSets] : []),
+    ...rolledOut(survey).flatMap(
+      ({ name, namespaces }) =>
+        tooEarlyFor(
+          name,
+          namespaces.flatMap((one) => unfinished[one] ?? []),
+        ) ?? [],
+    ),
   ].filter(({ guard }) => !isOverridden(guard, situation));
   const isHeld = applications.some(({ holders }) => holders?.ours) || sets?.holders?.ours === true;
   if (reasons.length > 0 && isHeld) return { ...blockedBy(reasons), evidence };

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { ALL, app, Hub, of } from './hub.ts';
+import { pvObject } from '../../inventory/objects.ts';
+import { ALL, app, controller, Hub, of, SETS } from './hub.ts';
 
 const BEFORE = '2026-12-17T17:00:00Z';
 const SINCE = '2026-12-17T18:05:00Z';
@@ -63,4 +64,35 @@ it.each([
   hub.objects = hub.objects.map((one) => (one.kind === 'Application' ? app('shop', { status }) : one));
   const planned = await hub.plan('unfreeze', ALL, of('home', {}, true));
   expect(/(DELETED|may DELETE) PersistentVolumeClaim shop\/data/.exec(planned.mind ?? '')?.[1]).toBe(said);
+});
+
+it.each([
+  ['by-hand', 'kargo-controller', true],
+  ['by-hand', 'applicationset-controller', false],
+  ['shop', 'alice', false],
+])('the freeze names who has synced Application %s before it, if that is %s: %s', async (name, by, isNamed) => {
+  const apps = [app('shop'), app('by-hand', { automated: null })];
+  const hub = new Hub(...apps.map((one) => (one.metadata.name === name ? synced(one, by, BEFORE) : one)));
+  const { mind = '' } = await hub.carryOut('freeze', ALL, of('home', {}, true));
+  expect(mind.includes(`last synced by ${by}`)).toBe(isNamed);
+});
+
+it.each([
+  ['provider-kubernetes/shop', true],
+  ['argocd-controller', false],
+])('the freeze names %s, which has applied an Application: %s', async (manager, isNamed) => {
+  const one = app('shop');
+  const metadata = { ...one.metadata, managedFields: [{ manager }] };
+  const { mind = '' } = await new Hub({ ...one, metadata }).carryOut('freeze', ALL, of('home', {}, true));
+  expect(mind.includes(`applied by ${manager}`)).toBe(isNamed);
+});
+
+it.each([
+  [{ enabled: false }, 'blocked'],
+  [null, 'satisfied'],
+])('a volume waits, and an Application of a set has auto-sync %j: the unfreeze is %s', async (automated, effect) => {
+  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
+  const hub = new Hub(controller(SETS, 'Deployment'), app('shop', { set: 'teams', automated }), loose);
+  await hub.carryOut('freeze', ALL, of('home', {}, true));
+  expect(await hub.carryOut('unfreeze', ALL, of('home', {}, true))).toMatchObject({ effect });
 });
