@@ -35,7 +35,7 @@ describe('a claim gets the label of an Application that prunes', () => {
   });
 
   test.each(['old', 'shop'])('its annotation for %s does not hide the label', (owner) => {
-    const [claim, volume] = claimed('uploads', 'Delete', { annotations: idOf(owner, 'uploads') }) as KubeObject[];
+    const [claim, volume] = claimed('uploads', 'Delete', { annotations: idOf(owner, 'uploads') });
     const world = [app, settings({ [METHOD]: 'label' }), claim, volume] as KubeObject[];
     expect(isLoss(after(world, patching(claim as KubeObject, { metadata: { labels } })))).toBe(true);
   });

@@ -51,6 +51,7 @@ describe('the law of no loss', () => {
     // a question is no refusal
     const alarms = everyday.filter(({ word }) => !word.performed && !word.wasAsked);
     const said = alarms.map(({ requests, word }) => `${JSON.stringify(requests)}: ${word.because}`);
-    expect(said.length, said.join('\n')).toBeLessThanOrEqual(everyday.length / 100);
+    // all of them are shown: the last one is seldom the cause
+    expect(said.length > everyday.length / 100 ? said : []).toEqual([]);
   });
 });
