@@ -36,6 +36,7 @@ export class ClusterView {
   readonly #byKind = new Map<string, Set<string>>();
   readonly #terminating = new Set<string>();
   readonly #uids = new Map<string, string>();
+  readonly #mayBeGone = new Set<string>();
   readonly #pods: ReadonlyMap<string | undefined, Thing>;
   readonly hidden: readonly HiddenOwner[];
   readonly closed: ReadonlySet<string>;
@@ -88,6 +89,15 @@ export class ClusterView {
     if (old.metadata.uid !== undefined) this.#uids.delete(old.metadata.uid);
     for (const owner of old.metadata.ownerReferences ?? []) this.#byOwner.get(owner.uid)?.delete(key);
     this.#byKind.get(kindKey(groupOf(old.apiVersion), old.kind))?.delete(key);
+  }
+
+  /** An earlier Change may have deleted it. It stays in the view, and keeps nothing for sure. */
+  doubt({ object }: Thing): void {
+    if (object.metadata.uid !== undefined) this.#mayBeGone.add(object.metadata.uid);
+  }
+
+  mayBeGone(uid: string): boolean {
+    return this.#mayBeGone.has(uid);
   }
 
   /** The same object as it is now. */

@@ -118,10 +118,13 @@ function isScratch({ object, endpoint }: Thing, view: ClusterView): boolean {
   const { ownerReferences = [], name, namespace } = object.metadata;
   const pod = ownerReferences.find((owner) => owner.kind === 'Pod' && owner.controller === true);
   if (!pod || !name.startsWith(`${pod.name}-`)) return false;
-  // a pod may also own an ordinary claim, which it mounts by name
+  // a pod may also own an ordinary claim: only its volumes tell
   if (view.hidden.some(({ uid }) => uid === pod.uid)) return false;
-  const volumes = listAt(view.podAsRead(pod.uid)?.object, 'spec', 'volumes');
-  if (volumes.some((one) => textAt(one, 'persistentVolumeClaim', 'claimName') === name)) return false;
+  const read = view.podAsRead(pod.uid);
+  if (read)
+    return listAt(read.object, 'spec', 'volumes').some(
+      (one) => fieldOf(one, 'ephemeral') !== undefined && name === `${pod.name}-${textAt(one, 'name') ?? ''}`,
+    );
   return !view
     .ofKind('apps', 'StatefulSet')
     .some(

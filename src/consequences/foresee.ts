@@ -127,6 +127,7 @@ function played(
   }
   const isSent = how === 'sent' && !consequences.some(({ data }) => data === 'lost');
   for (const { thing, may } of gone.values()) if ((may || !isSent) && dropped.has(thing)) view.put(thing);
+  for (const { thing, may } of gone.values()) if (may && isSent) view.doubt(thing);
   if (!isSent && was) view.put(was);
   else if (isSent && is) view.put(is);
   const lost = new Set(consequences.flatMap((one) => (one.data === 'lost' ? [labelOf(one.object)] : [])));

@@ -31,7 +31,7 @@ it.each([
   ['data', [[expect.stringContaining('Pod shop/web takes them along')]]],
   ['web-cache', []],
 ])('claim %s, which a pod owns', async (name, by) => {
-  const pod = make('v1 Pod shop/web');
+  const pod = make('v1 Pod shop/web', { spec: { volumes: [{ name: 'cache', ephemeral: {} }] } });
   const objects = [make('v1 Namespace shop'), pod, ...claimed(name, 'Delete', { owners: [pod] })];
   expect((await audit(stillWorld({ objects }))).weaknesses.map((one) => one.by)).toEqual(by);
 });

@@ -3,7 +3,7 @@ import { ClusterView } from '../../src/consequences/cluster-view.ts';
 import { consequencesAtOnce } from '../../src/consequences/foresee.ts';
 import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
 import type { Change } from '../../src/model/change.ts';
-import { claimed, deleting, make, NOW, patching, scaling } from './objects.ts';
+import { claimed, deleting, follows, make, NOW, patching, scaling } from './objects.ts';
 
 const db = make('apps/v1 StatefulSet shop/db', {
   spec: {
@@ -45,4 +45,21 @@ it.each([
 
 it('Changes that do not rely on each other go side by side', () => {
   expect(ifAlone(keepsDisk, labels, keepsClaims)).toEqual([[], [], []]);
+});
+
+it('a claim goes with two owners of which each may go by another Change', () => {
+  const workloadOf = (name: string) => {
+    const deployment = make(`apps/v1 Deployment shop/${name}`, { spec: { replicas: 1 } });
+    const set = make(`apps/v1 ReplicaSet shop/${name}-1`, { owners: [deployment] });
+    return { deployment, set, pod: make(`v1 Pod shop/${name}-1-a`, { owners: [set] }) };
+  };
+  const both = ['p', 'q'].map(workloadOf);
+  const world = [
+    ...both.flatMap((one) => Object.values(one)),
+    ...claimed('x', 'Delete', { owners: both.map(({ pod }) => pod) }),
+  ];
+  expect(follows(world, ...both.map(({ deployment }) => scaling(deployment, 1, 0)))).toEqual([
+    ['Pod shop/p-1-a: none, maybe'],
+    ['Pod shop/q-1-a: none, maybe', 'PersistentVolumeClaim shop/x: lost, maybe'],
+  ]);
 });

@@ -15,6 +15,8 @@ function set(policy: JsonObject, more: Parameters<typeof make>[1] = {}): KubeObj
 const volumes = (policy: 'Delete' | 'Retain', owners: readonly KubeObject[] = []) =>
   ['data-db-0', 'data-db-1', 'data-db-2', 'data-other-2'].flatMap((name) => claimed(name, policy, { owners }));
 
+const WITH_SCRATCH = { spec: { volumes: [{ name: 'scratch', ephemeral: {} }] } };
+
 describe('a StatefulSet that deletes claims with its members (fact 12)', () => {
   const db = set(retention('Delete'));
   const lost = ['PersistentVolumeClaim shop/data-db-1: lost', 'PersistentVolumeClaim shop/data-db-2: lost'];
@@ -188,10 +190,11 @@ describe('the garbage collector', () => {
   });
 
   test('does not call the scratch volume of a pod data', () => {
-    const pod = make('v1 Pod shop/job-1');
-    expect(after([pod, ...claimed('job-1-scratch', 'Delete', { owners: [pod] })], deleting(pod))).toEqual([
-      'PersistentVolumeClaim shop/job-1-scratch: none',
-    ]);
+    const pod = make('v1 Pod shop/job-1', WITH_SCRATCH);
+    const afterPod = (claim: string) => after([pod, ...claimed(claim, 'Delete', { owners: [pod] })], deleting(pod));
+    expect(afterPod('job-1-scratch')).toEqual(['PersistentVolumeClaim shop/job-1-scratch: none']);
+    // its name alone does not make it one
+    expect(afterPod('job-1-results')).toEqual(['PersistentVolumeClaim shop/job-1-results: lost']);
   });
 
   test('takes snapshots and their content, unless the content is retained', () => {
@@ -245,7 +248,7 @@ describe('claims that only pods keep', () => {
 
   test('and that belong to a pod go with it', () => {
     const set = make('apps/v1 ReplicaSet shop/web-1', { owners: [web] });
-    const pod = make('v1 Pod shop/web-1-a', { owners: [set] });
+    const pod = make('v1 Pod shop/web-1-a', { owners: [set], ...WITH_SCRATCH });
     const named = (name: string) => [web, set, pod, ...claimed(name, 'Delete', { owners: [pod] })];
     expect(after(named('uploads'), scaling(web, 2, 0))).toEqual([...may, 'Pod shop/web-1-a: none, maybe']);
     // made for one pod, as its author wanted

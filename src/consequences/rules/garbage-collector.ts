@@ -64,11 +64,17 @@ function dependents({ was }: ObjectEvent, view: ClusterView): Reaction[] {
   const owned = view
     .ownedBy(uid)
     // what has no namespace cannot belong to what has one: the collector leaves it alone
-    .filter(({ object }) => namespace === undefined || object.metadata.namespace !== undefined)
-    .filter(({ object }) =>
-      (object.metadata.ownerReferences ?? []).every((owner) => owner.uid === uid || !stays(owner.uid, view)),
+    .filter(({ object }) => namespace === undefined || object.metadata.namespace !== undefined);
+  const through = `it belongs to ${nameOf(was)}, and goes with it`;
+  return owned.flatMap((thing): Reaction | [] => {
+    const others = (thing.object.metadata.ownerReferences ?? []).filter(
+      (one) => one.uid !== uid && stays(one.uid, view),
     );
-  return owned.map((thing) => ({ thing, through: `it belongs to ${nameOf(was)}, and goes with it` }));
+    if (others.length === 0) return { thing, through };
+    return others.every((one) => view.mayBeGone(one.uid))
+      ? { thing, through: `${through}. An earlier change may delete its other owners`, may: true }
+      : [];
+  });
 }
 
 /** An owner that is being deleted keeps an object only until its finalizers are done. With `orphan` it lets the object go free. */
