@@ -5,7 +5,10 @@ import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 export const RBAC = 'rbac.authorization.k8s.io';
 export const BINDINGS = ['RoleBinding', 'ClusterRoleBinding'];
 
-/** The bindings that may name a role which these Changes make, and the roles that may aggregate it, as far as the caller may list them. Only its own namespace can bind a Role. */
+/**
+ * The bindings that may name a role which these Changes make, and the ClusterRoles that may aggregate it or that a new binding names, as far as the
+ * caller may list them. Only its own namespace can bind a Role.
+ */
 export async function bindingsOfNewRoles(changes: readonly Change[], kube: KubeReader): Promise<KubeObject[]> {
   const made = changes.flatMap(({ object, before }) =>
     before === null && object.apiVersion === `${RBAC}/v1` ? object : [],
@@ -13,9 +16,8 @@ export async function bindingsOfNewRoles(changes: readonly Change[], kube: KubeR
   const namespaces = new Set(made.flatMap(({ kind, namespace }) => (kind === 'Role' ? (namespace ?? []) : [])));
   const lists = [
     ...[...namespaces].map((namespace) => kube.list(`${RBAC}/v1`, 'RoleBinding', { namespace })),
-    ...(made.some(({ kind }) => kind === 'ClusterRole')
-      ? [...BINDINGS, 'ClusterRole'].map((kind) => kube.list(`${RBAC}/v1`, kind))
-      : []),
+    ...(made.some(({ kind }) => kind === 'ClusterRole') ? BINDINGS.map((kind) => kube.list(`${RBAC}/v1`, kind)) : []),
+    ...(made.some(({ kind }) => kind.startsWith('ClusterRole')) ? [kube.list(`${RBAC}/v1`, 'ClusterRole')] : []),
   ];
   return (await Promise.all(lists.map((list) => unlessForbidden(list, [])))).flat();
 }

@@ -171,3 +171,26 @@ test.each([
   const agent = make('apps/v1 DaemonSet shop/agent', { spec: specOf('agent:1') });
   expect(after([agent], patching(agent, { spec: specOf(image) }))).toEqual(expected);
 });
+
+test.each([
+  ['/', true],
+  ['/etc/kubernetes', true],
+  ['/mnt/../etc', true],
+  ['/var/lib/kubelet', true],
+  ['/mnt/disks/ssd1', false],
+  ['/var/lib/postgres', false],
+])('a local volume at %s is open: %s', (path, isOpen) => {
+  const volume = make('v1 PersistentVolume pv', { spec: { local: { path } } });
+  expect(after([], applying(volume, true)).includes('PersistentVolume pv: exposes')).toBe(isOpen);
+});
+
+test.each([
+  ['*', ['ClusterRoleBinding b: exposes']],
+  ['get', []],
+])('a binding gives a role of any name that may %s everything', (verb, expected) => {
+  const rules = [{ apiGroups: [verb === '*' ? '*' : 'apps'], resources: ['*'], verbs: [verb] }];
+  const role = { ...make('rbac.authorization.k8s.io/v1 ClusterRole own'), rules };
+  const roleRef = { kind: 'ClusterRole', name: 'own' };
+  const binding = { ...make('rbac.authorization.k8s.io/v1 ClusterRoleBinding b'), roleRef };
+  expect(after([role], applying(binding, true))).toEqual(expected);
+});

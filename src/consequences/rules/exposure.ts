@@ -30,7 +30,7 @@ export const exposure: ConsequenceRule = {
     const before =
       was && !beginsToRun(was, is) && isDeepStrictEqual(programsOf(was), programsOf(is)) ? openingsOf(was) : [];
     const opened = openingsOf(is).filter((one) => !before.includes(one));
-    const rights = was ? moreRights(was, is) : boundBefore(is, view);
+    const rights = was ? moreRights(was, is) : [...boundBefore(is, view), ...givenBy(is, view)];
     return (opened.length === 0 ? rights : opened).map((through) => ({ thing: is, effect: 'exposes', through }));
   },
 };
@@ -67,6 +67,15 @@ function boundBefore({ endpoint, object: role }: Thing, view: ClusterView): stri
     .flatMap((one) => bindingOpenings(one.object).map((text) => `by ${nameOf(one)}, which is there already, ${text}`));
 }
 
+/** A role that leads to all rights may have any name. */
+function givenBy({ object: binding }: Thing, view: ClusterView): string[] {
+  if (binding.kind !== 'ClusterRoleBinding') return [];
+  return view
+    .ofKind(RBAC, 'ClusterRole')
+    .filter(({ object }) => binds(binding, object))
+    .flatMap((role) => roleOpenings(role.object).map((text) => `it gives ${nameOf(role)}, and ${text}`));
+}
+
 /** Kubernetes adds the rules of a ClusterRole to each one that selects its labels. */
 function aggregates(into: KubeObject, { kind, metadata }: KubeObject): boolean {
   const selectors = listAt(into, 'aggregationRule', 'clusterRoleSelectors');
@@ -98,9 +107,15 @@ function openingsOf({ object }: Thing): string[] {
   // a definition describes such fields, it sets none
   if (object.kind === 'CustomResourceDefinition') return [];
   const found = new Set<string>();
+  const folder = object.kind === 'PersistentVolume' ? textAt(object, 'spec', 'local', 'path') : undefined;
+  if (folder !== undefined && OF_SYSTEM.test(folder)) found.add(`it mounts ${folder} of its node`);
   search(object['spec'], found);
   return [...found];
 }
+
+/** A local volume is mostly a disk for data. These folders are the node's own. */
+const OF_SYSTEM =
+  /(?:^|\/)\.\.(?:\/|$)|^\/+(?:(?:var(?:\/lib)?|home)\/*)?$|^\/+(?:etc|root|proc|sys|boot|usr|bin|run|var\/run|var\/lib\/(?:kubelet|containerd|docker))(?:\/|$)/;
 
 const POD_FIELDS: Readonly<Record<string, string>> = {
   hostPID: 'it sees every process of its node',
