@@ -235,12 +235,16 @@ function activeAmong(
       because: `${items.length} of Argo CD's objects are stopped already, and are to stay so for this run too${later}`,
     };
   const what = active.length > 0 ? counted(active.length, 'Application') : 'its ApplicationSet controller';
-  const where =
-    active.length > 0 && active.every(({ cluster }) => cluster === 'other') ? 'ANOTHER cluster' : 'this cluster';
   return {
     because: `${count} of Argo CD's objects can still change the cluster${later}`,
-    wrong: `Argo CD can change ${where} by itself: ${what}`,
+    wrong: `Argo CD can change ${clustersOf(active)} by itself: ${what}`,
   };
+}
+
+/** A step may name Applications that deploy elsewhere. */
+function clustersOf(active: readonly ApplicationFacts[]): string {
+  if (active.length === 0 || active.some(({ cluster }) => cluster === 'own')) return 'this cluster';
+  return active.every(({ cluster }) => cluster === 'other') ? 'ANOTHER cluster' : 'a cluster that drctl does not know';
 }
 
 /** One question at a time: a yes to stop a controller says nothing about which cluster this is. */

@@ -92,8 +92,12 @@ async function observeActive(world: ReadWorld, ifAllowed: IfAllowed, isAgain: bo
   const markOf = all ? fluxMarkOf : (one: KubeObject) => fluxMarkOf(one) ?? fluxControllerOf(one);
   const marks = mustAsk ? await ifAllowed(deployersElsewhere(world, markOf)) : [];
   const known = new Set(all?.map(labelOf));
-  // a kubeconfig may lead to this very cluster: what was deployed here says so
-  const isHere = (one: FluxFacts): boolean => !one.isRemote || marks.includes(labelOf(one));
+  // A kubeconfig may lead to this very cluster: what was deployed here says so. A test of a backup brings the marks of another cluster here.
+  const ownMarkOf = (one: KubeObject) =>
+    one.metadata.labels?.['velero.io/restore-name'] ? undefined : fluxMarkOf(one);
+  const isMarked = all?.some((one) => one.isRemote && marks.includes(labelOf(one)));
+  const own = isMarked ? await ifAllowed(deployersElsewhere(world, ownMarkOf)) : [];
+  const isHere = (one: FluxFacts): boolean => !one.isRemote || own.includes(labelOf(one));
   const stopped = all?.some(({ isBusy }) => isBusy) ? await ifAllowed(stoppedKinds(world.kube('cluster'))) : [];
   const now = all?.map((one) => (stopped.includes(one.kind) ? { ...one, isBusy: false } : one));
   return {

@@ -9,7 +9,6 @@ import { isJsonObject, type Json, type JsonObject, merged } from '../../model/js
 import { labelOf } from '../../model/object-ref.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
-import { blindnessOf } from '../argocd/comparison.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { partOf, sameForServer } from './compare.ts';
@@ -102,7 +101,7 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
     return { effect: 'satisfied', because: `${label} is as it should be` };
   // there is no dry run with `expect`, and a webhook may answer none
   const patched = written ?? (merged(live as unknown as Json, given.patch) as unknown as KubeObject);
-  const held = heldElsewhere(live, patched, situation) ?? blindThaw(live, patched);
+  const held = heldElsewhere(live, patched, situation) ?? refusalOfThaw(live, patched);
   if (held) return held;
   const change = orRefusal(() =>
     patchObject({
@@ -121,15 +120,14 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
   return { effect: 'changes', items: [{ key: label, changes: [change.made], ready: 1, because: `${label} differs` }] };
 }
 
-/** A patch is no way around `argocd/unfreeze`: nobody knows what an Application syncs once Argo CD can compare it again. */
-function blindThaw(live: KubeObject, patched: KubeObject): Planned | undefined {
+/** A patch is no way around `argocd/unfreeze`, which has Argo CD compare with Git first, and takes the notes of the freeze off. */
+function refusalOfThaw(live: KubeObject, patched: KubeObject): Planned | undefined {
   const isFrozen = live.kind === 'Application' && live.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
-  const why = isFrozen && !isActing(live) && isActing(patched) ? blindnessOf(live) : undefined;
-  if (why === undefined) return undefined;
+  if (!isFrozen || isActing(live) || !isActing(patched)) return undefined;
   return {
     effect: 'blocked',
-    because: `this would switch on Application ${live.metadata.name}, which drctl has frozen. Argo CD cannot compare it: ${why}`,
-    next: ['mend the comparison, and use argocd/unfreeze in place of this patch'],
+    because: `this would switch on Application ${live.metadata.name}, which drctl has frozen. Nobody has looked at what it would prune`,
+    next: ['use argocd/unfreeze in place of this patch, or run end-protection first'],
   };
 }
 

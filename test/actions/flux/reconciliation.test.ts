@@ -39,7 +39,10 @@ describe('what is suspended', () => {
       metadata: { name, namespace: 'shop', labels: { [`${group}/name`]: name, [`${group}/namespace`]: 'flux-system' } },
     });
     expect(await keysIn(SUSPENDED, remote, deployed('west'))).toEqual(['Kustomization flux-system/west']);
-    const planned = await planIn(fluxReconciliation, SUSPENDED, { objects: [remote, deployed('north')] });
+    const { metadata } = deployed('west');
+    const labels = { ...metadata.labels, 'velero.io/restore-name': 'test' };
+    const copy = { ...deployed('west'), metadata: { ...metadata, labels } };
+    const planned = await planIn(fluxReconciliation, SUSPENDED, { objects: [remote, copy, deployed('north')] });
     expect(planned).toMatchObject({
       effect: 'satisfied',
       because: expect.stringMatching(/left alone.*flux-system\/west/) as string,

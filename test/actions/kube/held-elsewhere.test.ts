@@ -41,12 +41,12 @@ it('kube/patch does not ask for a sync of an Application that is stopped for ano
 });
 
 it.each([
-  ['Unknown', 'blocked'],
-  ['Synced', 'changes'],
-])('kube/patch thaws an Application that is %s: %s', async (status, effect) => {
+  [{ [HOLD_NOTES.freeze]: '{}' }, 'blocked'],
+  [{}, 'changes'],
+])('kube/patch switches on an Application with the notes %j: %s', async (annotations, effect) => {
   const [apiVersion, kind] = ['argoproj.io/v1alpha1', 'Application'];
-  const metadata = { name: 'it', namespace: 'hub', uid: 'u1', annotations: { [HOLD_NOTES.freeze]: '{}' } };
-  const objects = [{ apiVersion, kind, metadata, spec: {}, status: { sync: { status } } }];
+  const metadata = { name: 'it', namespace: 'hub', uid: 'u1', annotations };
+  const objects = [{ apiVersion, kind, metadata, spec: {}, status: { sync: { status: 'Synced' } } }];
   const patch = { spec: { syncPolicy: { automated: {} } } };
   const input = { apiVersion, kind, namespace: 'hub', name: 'it', patch, expect: 'false' };
   expect(await planIn(kubePatch, input, { objects })).toMatchObject({ effect });
