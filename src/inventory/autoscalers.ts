@@ -20,11 +20,11 @@ export function autoscaledIn(manifests: readonly KubeObject[]): (workload: KubeO
     );
 }
 
-/** The manifest of an autoscaled workload, with as many pods as it runs now. One that is stopped gets those of its manifest. */
+/** The manifest of an autoscaled workload, with at least as many pods as it runs now. */
 export function withReplicasOf(live: KubeObject, manifest: KubeObject): KubeObject {
   const { spec } = manifest;
   const replicas = numberAt(live, 'spec', 'replicas') ?? 0;
-  if (replicas === 0 || !isJsonObject(spec) || !numberAt(spec, 'replicas')) return manifest;
+  if (!isJsonObject(spec) || replicas <= (numberAt(spec, 'replicas') ?? Infinity)) return manifest;
   return { ...manifest, spec: { ...spec, replicas } };
 }
 

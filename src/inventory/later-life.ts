@@ -28,13 +28,14 @@ interface Known {
 export function laterCopies(
   one: Candidate,
   { namespace, name }: ExpectedClaim,
-  { snapshots, impactAt, isUnclear = false, isByHand = false, mayBeEmpty = false }: Known,
+  { snapshots: all, impactAt, isUnclear = false, isByHand = false, mayBeEmpty = false }: Known,
 ): CloudSnapshot[] {
   // a recovery made it, from the snapshot that was right
   if (!mayBeEmpty && one.cloud && isRestored(one.cloud, impactAt === undefined ? {} : { impactAt })) return [];
   const isInUse = one.pv?.phase === 'Bound' && !isByHand;
   const isDoubted = isUnclear || mayBeEmpty;
   if (isInUse && !isDoubted) return [];
+  const snapshots = snapshotsAbout(all, name, one.cloud?.id);
   const known = isDoubted ? 0 : lastUse(one, snapshots, impactAt);
   return snapshots.filter((snapshot) => {
     const of = claimIn(snapshot);
@@ -42,6 +43,24 @@ export function laterCopies(
     const isIts = of?.namespace === namespace && of.name === name && ['completed', 'pending'].includes(snapshot.state);
     return isIts && isOther && Date.parse(snapshot.startTime) > known && isOfOldVolume(snapshot, snapshots, impactAt);
   });
+}
+
+type ByKey = ReadonlyMap<string | undefined, readonly CloudSnapshot[]>;
+
+/** By the list: each of ten thousand claims asks. */
+const INDEXES = new WeakMap<readonly CloudSnapshot[], { readonly byClaim: ByKey; readonly byDisk: ByKey }>();
+
+/** Those of a claim, then the others of their disks and of one more disk. */
+function snapshotsAbout(all: readonly CloudSnapshot[], claim: string, disk: string | undefined): CloudSnapshot[] {
+  const index = INDEXES.get(all) ?? {
+    byClaim: Map.groupBy(all, ({ madeFor }) => madeFor.name),
+    // EC2 gives all copies of snapshots one volume
+    byDisk: Map.groupBy(all, ({ volumeId, isCopied }) => (isCopied ? undefined : volumeId)),
+  };
+  INDEXES.set(all, index);
+  const own = index.byClaim.get(claim) ?? [];
+  const disks = new Set([...own.map(({ volumeId }) => volumeId), ...(disk === undefined ? [] : [disk])]);
+  return [...new Set([...own, ...[...disks].flatMap((id) => index.byDisk.get(id) ?? [])])];
 }
 
 /** In milliseconds since the epoch, as far as anything tells; 0 of one that no claim had any more when the disaster began. */
@@ -76,9 +95,15 @@ export function laterThanDisks(
     const mayBeEmpty = copies.has(disk.id) || isNewer(one, impactAt === undefined ? {} : { impactAt });
     const isByHand = isMadeAfter(pv?.createdAt, impactAt);
     const known = { snapshots, impactAt, mayBeEmpty, isByHand, isUnclear: !pv && unclear.has(disk.id) };
-    const [newest] = laterCopies(one, { namespace, name }, known).toSorted((a, b) =>
-      b.startTime.localeCompare(a.startTime),
-    );
+    // staging has claims of the same names, and its snapshots say nothing against a disk that is in use
+    const isOthers = ({ clusters }: CloudSnapshot): boolean =>
+      pv?.phase === 'Bound' &&
+      !mayBeEmpty &&
+      clusters.length > 0 &&
+      !clusters.some((each) => disk.clusters.includes(each));
+    const [newest] = laterCopies(one, { namespace, name }, known)
+      .filter((snapshot) => !isOthers(snapshot))
+      .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
     return newest ? [[disk.id, newest] as const] : [];
   });
   return new Map(found);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
-import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { deployersElsewhere, markReads, notHere, otherMarkOf, strangersLeft } from '../elsewhere.ts';
 import { otherActors } from './other-actors.ts';
 import { appliedAgain, operatedAgain } from '../applied-again.ts';
@@ -61,6 +61,7 @@ interface Seen {
   readonly only?: readonly string[];
   readonly unseen?: string;
   readonly strays: string | undefined;
+  readonly now: number;
 }
 
 /**
@@ -117,6 +118,7 @@ async function observe(
   const known = new Set(names.map((name) => `Application ${name}`));
   return {
     ...(survey && { survey }),
+    now: targetTime(world),
     strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey, situation) : undefined,
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
     ...(only && { only }),
@@ -133,7 +135,7 @@ function labelMarkOf({ metadata: { labels = {} } }: KubeObject): string | undefi
   return name === undefined ? undefined : `${BY_LABEL}Application ${name.replace('_', '/')}`;
 }
 
-function plan(given: Input, { survey, elsewhere, only, strays }: Seen, situation: Situation): Planned {
+function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situation: Situation): Planned {
   if (!survey) return notHere('Argo CD', elsewhere, situation);
   const evidence = [evidenceOf(survey)];
   const { applications, undecided } = survey;
@@ -170,7 +172,7 @@ function plan(given: Input, { survey, elsewhere, only, strays }: Seen, situation
         setsLeft(survey),
         parentsLeft(survey),
         othersLeft(survey),
-        ...otherActors(applications),
+        ...otherActors(applications, now),
         appliedAgain(applications.map(({ name, annotations }) => ({ name: `Application ${name}`, annotations }))),
       ),
     };

@@ -1,23 +1,27 @@
 import type { ApplicationFacts } from './survey.ts';
 
-/** The user name under which a set with `RollingSync` asks for the syncs of its Applications (argo-cd docs: Progressive-Syncs). */
-export const SET_CONTROLLER = 'applicationset-controller';
+/** The user name under which a set with `RollingSync` asks for syncs (argo-cd docs: Progressive-Syncs). A freeze stops that controller. */
+const SET_CONTROLLER = 'applicationset-controller';
 
-/** Who may act on these Applications although they are frozen: a sentence for each way. */
-export function otherActors(applications: readonly ApplicationFacts[]): string[] {
-  const applied = applications.filter(({ appliedBy, frozen }) => appliedBy !== undefined && frozen !== undefined);
-  // one without auto-sync is always deployed by somebody
-  const synced = applications.filter(
-    ({ askedSync, frozen }) => frozen === undefined && askedSync !== undefined && askedSync.by !== SET_CONTROLLER,
+/** In milliseconds. Who has not synced for a month will hardly do so tonight. */
+const A_MONTH = 30 * 86_400_000;
+
+/** Who may act on these Applications in spite of a freeze: a sentence for each way. `now` is in milliseconds since 1970. */
+export function otherActors(applications: readonly ApplicationFacts[], now: number): string[] {
+  const applied = applications.flatMap(({ name, appliedBy, frozen }) =>
+    appliedBy === undefined || frozen === undefined
+      ? []
+      : `${appliedBy} has applied Application ${name}, and can switch its sync on again. Stop that program until the recovery is over`,
   );
-  return [
-    ...firstOf(applied, (one) => `applied by ${one.appliedBy ?? ''}, which can switch its sync on again`),
-    ...firstOf(synced, (one) => `last synced by ${one.askedSync?.by ?? ''}, whom a freeze does not stop`),
-  ];
-}
-
-function firstOf([first, ...more]: readonly ApplicationFacts[], how: (one: ApplicationFacts) => string): string[] {
-  if (!first) return [];
-  const others = more.length === 0 ? '' : ` (and ${more.length} more like it)`;
-  return [`Application ${first.name} was ${how(first)}${others}. That must stop until the recovery is over`];
+  // one without auto-sync is always deployed by somebody
+  const synced = applications.flatMap(({ name, askedSync, frozen }) => {
+    if (!askedSync || frozen !== undefined) return [];
+    const { by, at } = askedSync;
+    return by === SET_CONTROLLER || now - Date.parse(at) > A_MONTH
+      ? []
+      : `${by} synced Application ${name} at ${at}. A freeze does not stop such a sync: tell them to wait, or stop that pipeline`;
+  });
+  return [applied, synced].flatMap(([first, ...more]) =>
+    first === undefined ? [] : `${first}${more.length === 0 ? '' : ` (and ${more.length} more like it)`}`,
+  );
 }

@@ -127,6 +127,8 @@ export interface ArgoSurvey {
   readonly keepers: readonly string[];
   /** ApplicationSets that are being deleted, and delete their Applications one after the other. */
   readonly endingSets: readonly string[];
+  /** ApplicationSets with `RollingSync`: their controller syncs their Applications itself. */
+  readonly rollingSets: readonly string[];
   /** All Applications that deploy the ApplicationSet controller, and their parents. */
   readonly healers: readonly ApplicationFacts[];
   /** They would be in scope if the cluster that they deploy to were the target's, and nobody can tell. */
@@ -193,6 +195,9 @@ export async function surveyArgo(
     applications: rootsFirst(withParents([...keepers, ...meant], all)),
     keepers: withParents(keepers, all).flatMap(({ name }) => (meant.some((one) => one.name === name) ? [] : name)),
     endingSets: generators.filter(deletesInOrder).map(({ metadata }) => metadata.name),
+    rollingSets: generators.flatMap((one) =>
+      textAt(one, 'spec', 'strategy', 'type') === 'RollingSync' ? one.metadata.name : [],
+    ),
     healers: withParents(keepers, all),
     rivals: [
       ...(chosen.some(({ set }) => set !== undefined) ? moreSets : []),

@@ -35,7 +35,6 @@ import {
   reasonsAgainst,
   rewritesChildren,
 } from './unfreeze-reasons.ts';
-import { SET_CONTROLLER } from './other-actors.ts';
 import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
 
@@ -136,11 +135,7 @@ function startsSets({ sets }: ArgoSurvey): boolean {
 /** With `RollingSync`, a set switches the auto-sync of its Applications off, and syncs them itself. So they go on with its controller. */
 function rolledOut(survey: ArgoSurvey): ApplicationFacts[] {
   return (startsSets(survey) ? survey.applications : []).filter(
-    ({ set, frozen, cluster, automated, askedSync }) =>
-      set !== undefined &&
-      frozen === undefined &&
-      cluster !== 'other' &&
-      (automated?.['enabled'] === false || askedSync?.by === SET_CONTROLLER),
+    ({ set = '', frozen, cluster }) => survey.rollingSets.includes(set) && frozen === undefined && cluster !== 'other',
   );
 }
 

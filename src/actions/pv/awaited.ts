@@ -8,7 +8,7 @@ import type { Situation } from '../../model/action.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { dumpedMembers } from './dumped-members.ts';
 
-/** Names of the claims of a namespace for which there are volumes, or dumps. Of a database only those that are of its members. */
+/** Names of the claims of a namespace for which there are volumes, or dumps. Of a database or a set, only those of its members at the incident start. */
 export async function awaitedIn(
   namespace: string,
   { databases, objects }: Readonly<Record<'databases' | 'objects', readonly KubeObject[]>>,
@@ -44,6 +44,13 @@ export async function awaitedIn(
       return own.filter((one) => !members.includes(one)).map(({ claim }) => claim?.name);
     }),
   );
+  // an autoscaler may have taken a member of a set away long ago
+  const ofSets = here.filter(({ claim }) => !databases.some((one) => operatorOf(one)?.marksOf(one, claim?.name ?? '')));
+  for (const own of Map.groupBy(ofSets, ({ claim }) => claim?.name.replace(/\d+$/, '')).values()) {
+    const members = new Set(inUseAt(own, impactAt).map(({ claim }) => claim?.name));
+    for (const { claim } of own)
+      if (!members.has(claim?.name) && !(`${namespace}/${claim?.name ?? ''}` in choices)) passed.add(claim?.name);
+  }
   // A member that only a snapshot or a dump tells of may have been the last leader. Where claims name the primary, `askPrimary` asks about it.
   const elected = databases.filter(
     (one) =>

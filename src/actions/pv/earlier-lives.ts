@@ -26,8 +26,10 @@ export function laterProblems(match: Match, copies: readonly CloudSnapshot[], si
   );
   if (!first) return [];
   const idle =
-    own.pv.phase === 'Released' ? `is in no use since ${own.pv.phaseSince ?? '?'}` : 'was made for an old disk';
-  const text = `${own.pv.name} ${idle}, and ${first.id} was taken of another volume of ${claim.namespace}/${claim.name} at ${first.startTime}: that one may have newer data`;
+    own.pv.phase === 'Released'
+      ? `is in no use since ${own.pv.phaseSince ?? '?'}, and`
+      : 'is new, so nothing shows that its disk was in use. Snapshot';
+  const text = `${own.pv.name} ${idle} ${first.id} was taken of another volume of ${claim.namespace}/${claim.name} at ${first.startTime}: that one may have newer data`;
   const choose = `--choose ${claim.namespace}/${claim.name}`;
   const next = [
     `if the snapshot is right, restore it with ebs/restore, as namespace-deleted does: ${choose}=${first.id}`,

@@ -1,9 +1,6 @@
-import type { CopiedFiles } from '../../inventory/file-backups.ts';
-import type { Planned } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import { veleroLabel } from '../../model/velero-label.ts';
 import { type Chosen, claimsIn, type Wanted } from './choose-backup.ts';
-import type { CopiedDisks } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
 
 /** Velero has looked into volumes of the namespace for this backup, and found no file in any. That happens where it reads the wrong folder of a node. */
@@ -17,26 +14,4 @@ export function emptyFilesDoubts(backup: BackupFacts, copied: Pick<Wanted, 'disk
       next: [`look at it: velero backup describe ${name} --details`, 'to take another one: --backup NAME'],
     },
   ];
-}
-
-/** Blocked where the step leaves pods out, and the backup has only the files of a claim that is `missing`. `ofPods` are the files that were copied from pods. */
-export function withoutPods(
-  backup: BackupFacts | undefined,
-  { disks, ofPods }: { readonly disks: CopiedDisks; readonly ofPods: CopiedFiles },
-  missing: readonly string[],
-): Planned | undefined {
-  const { name = '' } = backup ?? {};
-  const claims = [...(ofPods.get(veleroLabel(name)) ?? [])].filter(
-    (one) => missing.includes(`PersistentVolumeClaim ${one}`) && !disks.get(name)?.has(one),
-  );
-  if (claims.length === 0) return undefined;
-  return {
-    effect: 'blocked',
-    because: `backup ${name} has only the files of claim ${claims.toSorted().join(', ')}. Velero restores files only with their pod, and this step leaves pods out`,
-    next: [
-      'in the runbook, let this step restore pods too: see its include and exclude',
-      'or take a backup with snapshots: --backup NAME',
-    ],
-    lasting: true,
-  };
 }

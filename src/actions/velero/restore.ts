@@ -13,7 +13,8 @@ import { type Better, betterData, doubtsBeside, NOTHING_BETTER } from './better-
 import { chooseBackup, type Chosen, claimsIn, homesOf, type ScheduleHome } from './choose-backup.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
 import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
-import { emptyFilesDoubts, withoutPods } from './empty-files.ts';
+import { emptyFilesDoubts } from './empty-files.ts';
+import { withoutPods } from './without-pods.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
 import { lostText } from './lost.ts';

@@ -7,7 +7,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { isData, isHook, keyOf, type Thing } from '../thing.ts';
 import { destinationOf, mayBeForOtherSpoke } from './argocd-destinations.ts';
 import { isExcluded, isTrackedFor, marks, trackedBy } from './argocd-tracking.ts';
-import { setsWith } from './stateful-set-claims.ts';
+import { memberClaimsIn } from './stateful-set-claims.ts';
 
 /** An object that an Application deployed. */
 export interface Managed {
@@ -46,9 +46,10 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
     for (const managed of listed(one, application, view)) found.set(keyOf(managed.thing), managed);
   // a new one has no status yet
   const isNew = found.size === 0;
-  for (const thing of view.all()) {
-    if (!isTrackedFor(application, thing, view) || found.has(keyOf(thing))) continue;
-    const isUncompared = standsAlone(thing, application, view);
+  const unlisted = view.all().filter((thing) => isTrackedFor(application, thing, view) && !found.has(keyOf(thing)));
+  const isOfSet = unlisted.length > 0 ? memberClaimsIn(view) : undefined;
+  for (const thing of unlisted) {
+    const isUncompared = !isOfSet?.(thing) && standsAlone(thing, application, view);
     if (!isNew && !isUncompared && trackedBy(thing) === undefined) continue;
     const { kind } = thing.object;
     found.set(keyOf(thing), { thing, kind, prunable: false, isSynced: false, seen: true, isUncompared });
@@ -59,7 +60,7 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
 /** Argo CD lists each object with its mark that is on the cluster of the Application and has no owner. For a claim, its set counts as one. */
 function standsAlone(thing: Thing, application: Thing, view: ClusterView): boolean {
   const isThere = isRemote(application) === (thing.endpoint !== application.endpoint);
-  const hasOwner = (thing.object.metadata.ownerReferences ?? []).length > 0 || setsWith(thing, view).length > 0;
+  const hasOwner = (thing.object.metadata.ownerReferences ?? []).length > 0;
   return isThere && !hasOwner && !isHook(thing) && !isExcluded(thing, view);
 }
 

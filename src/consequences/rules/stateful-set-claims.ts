@@ -159,6 +159,21 @@ export function setsWith(claim: Thing, view: ClusterView): Thing[] {
   return view.ofKind('apps', 'StatefulSet').filter((set) => ordinalIn(set, claim) !== undefined);
 }
 
+/** Tells whether `setsWith` would find a set for a claim. It reads the sets once, for callers that ask about thousands of claims. */
+export function memberClaimsIn(view: ClusterView): (claim: Thing) => boolean {
+  const keyOf = ({ endpoint, object }: Thing, stem: string): string =>
+    `${endpoint} ${object.metadata.namespace ?? ''}/${stem}`;
+  const stems = new Set(
+    view.ofKind('apps', 'StatefulSet').flatMap((set) => {
+      const { name, templates } = setFactsOf(set.object);
+      return templates.map((template) => keyOf(set, `${template}-${name}`));
+    }),
+  );
+  return (claim) =>
+    isKind(claim, '', 'PersistentVolumeClaim') &&
+    stems.has(keyOf(claim, /^(.+)-\d+$/.exec(claim.object.metadata.name)?.[1] ?? ''));
+}
+
 /** Whether one of the members that a set has now uses this claim: it makes it anew where it is gone. */
 export function hasMemberWith(claim: Thing, set: Thing): boolean {
   const ordinal = ordinalIn(set, claim);

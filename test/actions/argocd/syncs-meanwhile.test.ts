@@ -67,14 +67,15 @@ it.each([
 });
 
 it.each([
-  ['by-hand', 'kargo-controller', true],
-  ['by-hand', 'applicationset-controller', false],
-  ['shop', 'alice', false],
-])('the freeze names who has synced Application %s before it, if that is %s: %s', async (name, by, isNamed) => {
+  ['by-hand', 'kargo-controller', BEFORE, true],
+  ['by-hand', 'alice', '2024-01-01T00:00:00Z', false],
+  ['by-hand', 'applicationset-controller', BEFORE, false],
+  ['shop', 'alice', BEFORE, false],
+])('the freeze names who has synced Application %s, if that was %s at %s: %s', async (name, by, at, isNamed) => {
   const apps = [app('shop'), app('by-hand', { automated: null })];
-  const hub = new Hub(...apps.map((one) => (one.metadata.name === name ? synced(one, by, BEFORE) : one)));
+  const hub = new Hub(...apps.map((one) => (one.metadata.name === name ? synced(one, by, at) : one)));
   const { mind = '' } = await hub.carryOut('freeze', ALL, of('home', {}, true));
-  expect(mind.includes(`last synced by ${by}`)).toBe(isNamed);
+  expect(mind.includes(`${by} synced Application`)).toBe(isNamed);
 });
 
 it.each([
@@ -84,15 +85,18 @@ it.each([
   const one = app('shop');
   const metadata = { ...one.metadata, managedFields: [{ manager }] };
   const { mind = '' } = await new Hub({ ...one, metadata }).carryOut('freeze', ALL, of('home', {}, true));
-  expect(mind.includes(`applied by ${manager}`)).toBe(isNamed);
+  expect(mind.includes(`${manager} has applied`)).toBe(isNamed);
 });
 
 it.each([
-  [{ enabled: false }, 'blocked'],
-  [null, 'satisfied'],
-])('a volume waits, and an Application of a set has auto-sync %j: the unfreeze is %s', async (automated, effect) => {
+  ['RollingSync', 'blocked'],
+  ['AllAtOnce', 'satisfied'],
+])('a volume waits, and its Application is off in a set with %s: the unfreeze is %s', async (type, effect) => {
   const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
-  const hub = new Hub(controller(SETS, 'Deployment'), app('shop', { set: 'teams', automated }), loose);
+  const metadata = { name: 'teams', namespace: 'argocd', uid: 'teams' };
+  const set = { apiVersion: 'argoproj.io/v1alpha1', kind: 'ApplicationSet', metadata, spec: { strategy: { type } } };
+  const off = app('shop', { set: 'teams', automated: { enabled: false } });
+  const hub = new Hub(controller(SETS, 'Deployment'), set, off, loose);
   await hub.carryOut('freeze', ALL, of('home', {}, true));
   expect(await hub.carryOut('unfreeze', ALL, of('home', {}, true))).toMatchObject({ effect });
 });

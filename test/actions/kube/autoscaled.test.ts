@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { kubeApply } from '../../../src/actions/kube/apply.ts';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
-import { ec2VolumeFor, namespaceObject, nodeObject } from '../../inventory/objects.ts';
+import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { changesIn, planIn } from '../planning.ts';
 
 const template = {
@@ -50,9 +51,27 @@ describe.each([
   });
 });
 
-it('an autoscaled set that is stopped starts with the members of its manifest', async () => {
-  const files = filesOf(set(1), scaler('autoscaling/v2', 'HorizontalPodAutoscaler', DB));
-  const still = { objects: [namespaceObject(), set(0)], files };
+const HPA = scaler('autoscaling/v2', 'HorizontalPodAutoscaler', DB);
+
+it.each([
+  [0, 1, [1]],
+  [1, 3, [3]],
+  [3, 0, []],
+])('an autoscaled set runs %i members, and its manifest says %i', async (runs, says, written) => {
+  const still = { objects: [namespaceObject(), set(runs)], files: filesOf(set(says), HPA) };
   const planned = await planIn(kubeApply, { path: 'm', exclude: ['Autoscaler'] }, still);
-  expect(changesIn(planned)).toMatchObject([{ after: { spec: { replicas: 1 } } }]);
+  const changes = planned.effect === 'satisfied' ? [] : changesIn(planned);
+  expect(changes).toMatchObject(written.map((replicas) => ({ after: { spec: { replicas } } })));
+});
+
+it('a member that was scaled away long before the incident does not come back', async () => {
+  const pvs = ['2026-11-20T10:01:00Z', '2026-11-20T10:01:00Z', '2026-11-05T10:00:00Z'].map((phaseSince, at) =>
+    pvObject({ name: `pv-${at}`, handle: `vol-${at}`, claim: `shop/data-db-${at}`, storageClass: 'disks', phaseSince }),
+  );
+  const volumes = [0, 1, 2].map((one) => ec2VolumeFor(`vol-${one}`, `data-db-${one}`));
+  const still = { objects: [namespaceObject(), nodeObject(), ...pvs], volumes, files: filesOf(set(1), HPA) };
+  const planned = await planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, still, {
+    impactAt: '2026-11-20T10:00:00Z',
+  });
+  expect(planned).toMatchObject({ effect: 'changes', items: [{}, {}] });
 });
