@@ -28,6 +28,7 @@ import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
   fluxLeft,
+  namedElsewhere,
   othersLeft,
   parentsLeft,
   rivalDoubts,
@@ -145,9 +146,10 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
-  const { items, asking, sets } = itemsOf(survey, shared, pause, situation);
+  const named = namedElsewhere(survey, situation);
+  const { items, asking, sets } = itemsOf(survey, { shared, named }, pause, situation);
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
-  const doubts = only ? [] : doubtsOf(survey, (sets && shared) ?? pause?.doubt, situation);
+  const doubts = only ? [] : doubtsOf(survey, named ?? (sets && shared) ?? pause?.doubt, situation);
   if (doubts.length > 0 && wanted.every(({ key }) => asking.has(key)))
     return {
       effect: 'blocked',
@@ -187,7 +189,12 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
 }
 
 /** In the order in which they are done. `asking` are the keys of those that wait only for a person's answer. */
-function itemsOf(survey: ArgoSurvey, shared: Doubt | undefined, pause: Pause | undefined, situation: Situation) {
+function itemsOf(
+  survey: ArgoSurvey,
+  { shared, named }: Record<'shared' | 'named', Doubt | undefined>,
+  pause: Pause | undefined,
+  situation: Situation,
+) {
   const stop = pause?.stop;
   const sets = setItem(survey, shared?.because ?? (stop?.holdsSets ? WAITS_FOR_PAUSE : undefined), situation);
   const items = [stop?.item, sets].filter((one) => one !== undefined);
@@ -207,6 +214,11 @@ function itemsOf(survey: ArgoSurvey, shared: Doubt | undefined, pause: Pause | u
     }
     const item = above === undefined ? own : waitingItem(own, above);
     moving.add(one.name);
+    if (named && survey.strangers.includes(one.name)) {
+      items.push({ ...item, ready: 0, because: 'it deploys to another cluster, and waits for your answer' });
+      asking.add(item.key);
+      continue;
+    }
     items.push(item);
     if (item.ready === 0 && [waitsFor?.key, above].some((key) => asking.has(key ?? ''))) asking.add(item.key);
   }

@@ -31,6 +31,32 @@ export function sharedController({ all, sets }: ArgoSurvey, situation: Situation
   };
 }
 
+/** A step may name Applications of other clusters, and a name is easily mistaken: `shop-east` for `shop-west`. */
+export function namedElsewhere({ applications, strangers }: ArgoSurvey, situation: Situation): Doubt | undefined {
+  const names = new Set(strangers);
+  const active = applications.filter(
+    (one) => names.has(one.name) && (one.acts || one.hasOperation || (one.terminating && one.cascades)),
+  );
+  if (active.length === 0) return undefined;
+  const guard: Guard = {
+    name: 'shared',
+    object: 'applications',
+    evidence: digestOf(strangers.toSorted()),
+    overridable: true,
+    asks: true,
+  };
+  if (isOverridden(guard, situation)) return undefined;
+  const clusters = new Set(active.map(({ to }) => clusterLabelOf(to)));
+  const which = `${active
+    .slice(0, 3)
+    .map(({ name }) => name)
+    .join(', ')}${active.length > 3 ? ' and more' : ''}`;
+  return {
+    guards: [guard],
+    because: `stop ${counted(active.length, 'Application')} of ${counted(clusters.size, 'other cluster')} too: ${which}? They then get no changes until they are unfrozen`,
+  };
+}
+
 /** Another Argo CD on this cluster makes Applications in scope, and gives them their auto-sync back. */
 export function rivalDoubts({ rivals }: ArgoSurvey, situation: Situation): Doubt[] {
   return rivals.flatMap(({ name, namespace, uid, replicas }) => {

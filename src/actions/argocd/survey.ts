@@ -125,6 +125,8 @@ export interface ArgoSurvey {
   readonly applications: readonly ApplicationFacts[];
   /** Those among them that are there only because they deploy the ApplicationSet controller, and would start it again. */
   readonly keepers: readonly string[];
+  /** Those among them that are there only because the step names an Application that deploys nothing to this cluster. */
+  readonly strangers: readonly string[];
   /** ApplicationSets that are being deleted, and delete their Applications one after the other. */
   readonly endingSets: readonly string[];
   /** ApplicationSets with `RollingSync`: their controller syncs their Applications itself. */
@@ -191,8 +193,11 @@ export async function surveyArgo(
   const stopsSets = emptySets.length > 0 || meant.some(({ set }) => set !== undefined);
   const keeping = new Set(named.flatMap(({ object, name }) => (sets && deploys(object, name, sets) ? name : [])));
   const keepers = all.filter((one) => keeping.has(one.name) && (stopsSets || one.holders?.ours === true));
+  const ours = scope.applications ? all.filter(({ cluster }) => cluster !== 'other') : chosen;
+  const needed = new Set(withParents([...keepers, ...ours], all));
   return {
     applications: rootsFirst(withParents([...keepers, ...meant], all)),
+    strangers: meant.flatMap((one) => (needed.has(one) ? [] : one.name)),
     keepers: withParents(keepers, all).flatMap(({ name }) => (meant.some((one) => one.name === name) ? [] : name)),
     endingSets: generators.filter(deletesInOrder).map(({ metadata }) => metadata.name),
     rollingSets: generators.flatMap((one) =>

@@ -130,6 +130,22 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 0 });
   });
 
+  it('asks before it stops a named Application of another cluster, or its parent; its own are stopped first', async () => {
+    const hub = new Hub(
+      app('east-root'),
+      app('west-root'),
+      app('east-shop', { server: EAST, parent: 'east-root' }),
+      app('west-shop', { server: WEST, parent: 'west-root' }),
+    );
+    const named = { applications: ['east-root', 'east-shop', 'west-shop'] };
+    const planned = await hub.carryOut('freeze', named, of('east'));
+    expect(hub.acting).toEqual(['west-root', 'west-shop']);
+    expect(planned.because).toContain('stop 2 Applications of 2 other clusters too: west-root, west-shop?');
+    const agreed = of('east', overriding(planned, 'shared:applications'));
+    expect(await hub.carryOut('freeze', named, agreed)).toMatchObject({ effect: 'satisfied' });
+    expect(hub.acting).toEqual([]);
+  });
+
   it('stops the controller of an ApplicationSet that has no Application yet: nobody knows what it will make', async () => {
     const metadata = { name: 'teams', namespace: 'argocd', uid: 'teams' };
     const empty = { apiVersion: 'argoproj.io/v1alpha1', kind: 'ApplicationSet', metadata, spec: {} };
