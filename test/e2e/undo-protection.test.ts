@@ -68,3 +68,19 @@ test('an undo of a plain patch does not open a storage that a later run found cl
   );
   expect(place.changes()).toEqual([]);
 }, 120_000);
+
+test('an undo ends with its usual screen, whichever of its reads before the question is refused', async () => {
+  const file = join(place.program.home, 'label.yaml');
+  const location = 'apiVersion: velero.io/v1, kind: BackupStorageLocation, namespace: velero, name: default';
+  const step = `{id: label, uses: kube/patch, with: {${location}, patch: {metadata: {labels: {read: again}}}}}`;
+  writeFileSync(file, `${RUNBOOK.slice(0, RUNBOOK.indexOf('      - {id: close'))}      - ${step}\n`);
+  const ran = await place.run(['run', file, '--target', 'sandbox', '--json', '--yes']);
+  assertCode(ran, 0);
+  for (const nth of [1, 2, 3]) {
+    await place.fault({ verb: 'get', resource: 'backupstoragelocations', nth }, { status: { code: 403 } });
+    const asked = await place.run(['undo', documentOf(ran).run, 'label']);
+    await place.control.call('faults.clear');
+    assertCode(asked, 7);
+    expect(asked.stdout).toMatch(/^REFUSED .*\nCannot see BackupStorageLocation velero\/default/m);
+  }
+}, 120_000);

@@ -114,7 +114,10 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   const instance = undoInstance(step, context);
   const patience = new Patience(context.clock, context.asker);
   if ((await settleLost(instance, patience, context)) !== 'settled') return 'stopped';
-  const plan = await lookBack(instance, step, patience, context);
+  const { kinds, world } = context.executor;
+  const lookBack = async () =>
+    withoutLosses(await planUndo(context.recorder.state, step, kinds, world), context.executor);
+  const plan = await untilSeen(lookBack, instance, patience, context);
   if (plan === 'stopped') return 'stopped';
   for (const { object, because } of plan.left)
     context.host.tell({
@@ -131,12 +134,11 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   if (await lacksPermission(planned, context)) return 'stopped';
   const whenNo = `undo of ${step} was declined; nothing was undone`;
   const relied = reliedOn(step, laterRun, context);
-  const objections = [
-    ...relied,
-    // one word about the later run is enough
-    ...(await neededOff(plan.changes, relied.length > 0 ? undefined : laterRun, context)),
-    ...(await objectionsTo(step, plan.changes, context)),
-  ];
+  // one word about the later run is enough
+  const needs = () => neededOff(plan.changes, relied.length > 0 ? undefined : laterRun, context);
+  const needed = await untilSeen(needs, instance, patience, context);
+  if (needed === 'stopped') return 'stopped';
+  const objections = [...relied, ...needed, ...(await objectionsTo(step, plan.changes, context))];
   if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
   if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
@@ -172,16 +174,16 @@ async function lacksPermission(
   return true;
 }
 
-async function lookBack(
+/** A read that fails is tried again, or asked about, as in any step. */
+async function untilSeen<Seen>(
+  look: () => Promise<Seen>,
   instance: Instance,
-  step: string,
   patience: Patience,
   context: RunContext,
-): Promise<UndoPlan | 'stopped'> {
-  const { kinds, world } = context.executor;
+): Promise<Seen | 'stopped'> {
   for (;;) {
     try {
-      return await withoutLosses(await planUndo(context.recorder.state, step, kinds, world), context.executor);
+      return await look();
     } catch (error) {
       if (!isDrctlError(error, CANNOT_SEE)) throw error;
       if (!(await recover(instance, error, patience, context))) return 'stopped';
