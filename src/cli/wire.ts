@@ -98,6 +98,8 @@ function read(path: string): string | undefined {
 }
 
 async function openStore(state: string, clock: typeof systemClock, host: Host): Promise<RunStore> {
+  // before a long journal is read: V8 does not give back the room that it takes for that
+  (await import('../world/memory.ts')).spareMemory();
   const tell: Host['tell'] = (notice) => host.tell(notice);
   if (isRemote(state)) {
     const { createS3Store } = await import('../store/s3.ts');

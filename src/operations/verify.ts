@@ -24,8 +24,18 @@ export interface Verified {
 
 /** Looks now at what a run was to bring back, finished or not, and writes nothing. Throws `NothingRecovered`. */
 export async function verify(name: string | undefined, target: string | undefined, tools: Toolbox): Promise<Verified> {
-  const store = await tools.store();
   const run = await findRunToRead(name, target, tools);
+  const { opened, recovered, isUnfinished } = await openToVerify(run, tools);
+  try {
+    return { run, isUnfinished, findings: worstFirst(await tools.prover(recovered, opened.world)) };
+  } finally {
+    await opened.close();
+  }
+}
+
+/** A function of its own, so that the journal of a large run is no longer in memory during the look. The caller closes `opened`. */
+async function openToVerify(run: string, tools: Toolbox) {
+  const store = await tools.store();
   const state = foldRun((await store.read(run)).lines);
   const opened = openedOf(run, state);
   const pinned = parseText(opened.runbook.file, await store.blobs.get(opened.runbook.blob), tools);
@@ -77,8 +87,9 @@ export async function verify(name: string | undefined, target: string | undefine
           nextSteps: [`drctl status ${run}`],
         },
       );
-    return { run, isUnfinished, findings: worstFirst(await tools.prover(recovered, world)) };
-  } finally {
+    return { opened: session.opened, recovered, isUnfinished };
+  } catch (error) {
     await session.opened.close();
+    throw error;
   }
 }
