@@ -34,6 +34,9 @@ describe('an object that lets somebody in', () => {
     expect(opened(binding('ClusterRoleBinding all', 'view', 'system:authenticated'))).toBe(1);
     expect(opened(binding('ClusterRoleBinding all', 'view', 'system:authenticated:oauth'))).toBe(1);
     expect(opened(binding('RoleBinding shop/all', 'edit', 'system:serviceaccounts'))).toBe(1);
+    expect(opened(binding('ClusterRoleBinding all', 'any', 'system:serviceaccounts:shop'))).toBe(1);
+    expect(opened(binding('RoleBinding shop/all', 'admin', 'system:serviceaccounts:default'))).toBe(1);
+    expect(opened(binding('RoleBinding shop/all', 'view', 'system:serviceaccounts:shop'))).toBe(0);
     expect(opened(binding('ClusterRoleBinding bot', 'cluster-admin', 'bot'))).toBe(1);
     expect(opened(binding('ClusterRoleBinding bot', 'view', 'bot'))).toBe(0);
     expect(opened(binding('ClusterRoleBinding d', 'system:discovery', 'system:authenticated'))).toBe(0);

@@ -71,3 +71,13 @@ test.each([
   const far = application({ spec: { destination: FAR }, resources: [listed(kind, 'inner', { group })] });
   expect(doubts(after([far], patching(far, { spec: { source: { path: 'v2' } } })))).toBe(count);
 });
+
+test.each([
+  ['another cluster', { server: 'https://eu.example' }, prune, 1],
+  ['another namespace there', { namespace: 'blog' }, prune, 1],
+  ['another cluster, without auto-sync', { server: 'https://eu.example' }, {}, 0],
+])('an Application that lists no data is pointed at %s', (_, destination, syncPolicy, count) => {
+  const resources = [listed('Deployment', 'web', { group: 'apps' })];
+  const far = application({ spec: { destination: FAR, syncPolicy }, resources });
+  expect(doubts(after([far], patching(far, { spec: { destination } })))).toBe(count);
+});

@@ -194,3 +194,25 @@ describe('a deployer that writes settings reaches all that they govern', () => {
     expect(after(objects, patching(instance, { spec: { sync: { path: 'b' } } }))).toEqual(ASKS);
   });
 });
+
+test.each([
+  ['OutOfSync', ['Backup velero/nightly: unknown, maybe']],
+  ['Synced', []],
+])('an Application is switched on whose writable storage location is %s', (status, expected) => {
+  const entry = {
+    group: 'velero.io',
+    version: 'v1',
+    kind: 'BackupStorageLocation',
+    namespace: 'velero',
+    name: 'default',
+    status,
+  };
+  const spec = { destination: { namespace: 'velero' }, syncPolicy: {} };
+  const velero = application({ spec, resources: [entry], sync: status });
+  const stored = [
+    make('velero.io/v1 BackupStorageLocation velero/default'),
+    make('velero.io/v1 Backup velero/nightly', { status: { phase: 'Completed' } }),
+    make('velero.io/v1 Backup velero/far', { spec: { storageLocation: 'other' }, status: { phase: 'Completed' } }),
+  ];
+  expect(after([velero, ...stored], patching(velero, { spec: { syncPolicy: prune } }))).toEqual(expected);
+});

@@ -40,6 +40,25 @@ describe('Velero deletes a backup', () => {
     expect(after([backup(undefined, 'other'), location()], patching(location(), { spec }))).toEqual(unknown);
   });
 
+  test('whose location gets another bucket, also if the same patch makes it writable', () => {
+    const closed = location('ReadOnly');
+    const both = patching(closed, { spec: { accessMode: 'ReadWrite', objectStorage: { bucket: 'other' } } });
+    expect(after([backup(), closed], both)).toContain(LOST[0]);
+  });
+
+  test.each([
+    ['0s', '1m', ['Backup velero/*: unknown, maybe']],
+    ['0', null, ['Backup velero/*: unknown, maybe']],
+    ['10m', '1m', []],
+    ['1m', '0s', []],
+  ])(
+    'that it finds in the bucket, when the period of its sync goes from %s to %s',
+    (before, backupSyncPeriod, expected) => {
+      const one = make('velero.io/v1 BackupStorageLocation velero/default', { spec: { backupSyncPeriod: before } });
+      expect(after([backup(), one], patching(one, { spec: { backupSyncPeriod } }))).toEqual(expected);
+    },
+  );
+
   test.each(['InProgress', 'WaitingForPluginOperations', 'WaitingForPluginOperationsPartiallyFailed'])(
     'or gives up one in phase %s, when a patch makes its location read-only',
     (phase) => {

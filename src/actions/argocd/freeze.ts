@@ -22,7 +22,7 @@ import {
 import { type Pause, pauseFor, staleNoteItem, WAITS_FOR_PAUSE } from './circle.ts';
 import { unreadyText } from './controllers.ts';
 import { evidenceOf } from './freeze-evidence.ts';
-import { argoMarkOf } from './parents.ts';
+import { argoMarkOf, BY_LABEL, labelMarkOf } from './parents.ts';
 import { allGone, cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
@@ -124,16 +124,6 @@ async function observe(
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),
     ...(only && { only }),
   };
-}
-
-const BY_LABEL = 'by label: ';
-
-/** Argo CD 2 marks by a label. The default one, which Helm writes too, counts only where this Argo CD has an Application of that name. */
-function labelMarkOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
-  const own = labels['argocd.argoproj.io/instance'];
-  if (own !== undefined) return `Application ${own.replace('_', '/')}`;
-  const name = labels['app.kubernetes.io/instance'];
-  return name === undefined ? undefined : `${BY_LABEL}Application ${name.replace('_', '/')}`;
 }
 
 function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situation: Situation): Planned {

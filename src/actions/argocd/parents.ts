@@ -52,6 +52,16 @@ export function argoMarkOf(object: KubeObject): string | undefined {
   return name === undefined ? undefined : `Application ${name.replace('_', '/')}`;
 }
 
+export const BY_LABEL = 'by label: ';
+
+/** Argo CD 2 marks by a label. The default one, which Helm writes too, counts only where this Argo CD has an Application of that name. */
+export function labelMarkOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
+  const own = labels['argocd.argoproj.io/instance'];
+  if (own !== undefined) return `Application ${own.replace('_', '/')}`;
+  const name = labels['app.kubernetes.io/instance'];
+  return name === undefined ? undefined : `${BY_LABEL}Application ${name.replace('_', '/')}`;
+}
+
 /** By the labels that Flux puts on what it applies. */
 export function fluxParentOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
   const [kind, group] =

@@ -10,8 +10,10 @@ import { leftStopped, protectedBeside, stoppedFor, unheldText } from '../holding
 import { deletedSince } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
+import { deployersElsewhere } from '../elsewhere.ts';
 import { mindOf } from '../minds.ts';
 import { noteOf } from './note.ts';
+import { argoMarkOf, BY_LABEL, labelMarkOf } from './parents.ts';
 import { withoutStillNeeded } from './still-needed.ts';
 import {
   type ApplicationFacts,
@@ -50,7 +52,7 @@ interface Seen {
   readonly unfinished: Unfinished;
   /** Claims of any namespace: for one that makes other Applications again, nobody knows where those deploy to. */
   readonly anywhere: readonly string[];
-  /** Applications that can lose nothing: never synced, and no claim and no StatefulSet is where they deploy to. */
+  /** Applications that can lose nothing: never synced, nothing has their mark, and no claim and no StatefulSet is where they deploy to. */
   readonly blank: readonly string[];
   readonly only?: readonly string[];
   readonly now: number;
@@ -162,7 +164,15 @@ async function blankAmong(
   );
   const namespaces = [...new Set(candidates.flatMap((one) => one.namespaces))];
   const found = new Map(await Promise.all(namespaces.map(async (one) => [one, await holdsData(one)] as const)));
-  return candidates.filter((one) => !one.namespaces.some((namespace) => found.get(namespace))).map(({ name }) => name);
+  // one that was made anew has no history, and its manifests may name any namespace
+  const marked =
+    candidates.length === 0 ? [] : await deployersElsewhere(world, (one) => argoMarkOf(one) ?? labelMarkOf(one));
+  const deployed = new Set(marked.map((one) => one.replace(BY_LABEL, '')));
+  return candidates
+    .filter(
+      (one) => !deployed.has(`Application ${one.name}`) && !one.namespaces.some((namespace) => found.get(namespace)),
+    )
+    .map(({ name }) => name);
 }
 
 function plan(given: Input, seen: Seen, situation: Situation): Planned {

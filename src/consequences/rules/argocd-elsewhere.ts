@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -13,6 +14,12 @@ import { templatesOf } from './argocd-templates.ts';
 export function throughNewApplications(maker: Thing, view: ClusterView): Thing[] {
   const isOpen = isKind(maker, 'argoproj.io', 'ApplicationSet') ? makesRemote(maker, view) : isNewParent(maker);
   return isOpen ? [claimsElsewhere(maker)] : [];
+}
+
+/** The status of an Application tells of the place that it leaves. At a new one on another cluster it is like a new Application. */
+export function atNewDestination(was: Thing | undefined, is: Thing): Thing[] {
+  const [before, after] = [was, is].map((one) => fieldOf(one?.object, 'spec', 'destination'));
+  return was && isRemote(is) && !isDeepStrictEqual(before, after) ? [claimsElsewhere(is)] : [];
 }
 
 /** It deploys into the namespace of Argo CD, and has never said what. */

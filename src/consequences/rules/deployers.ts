@@ -9,7 +9,7 @@ import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isData, isKind, nameOf, type Thing } from '../thing.ts';
 import { isElsewhere, PLACE } from './argocd-applications.ts';
 import { asUncompared, isAtRest, isCompared, isSkipped, syncs } from './argocd-comparison.ts';
-import { throughNewApplications } from './argocd-elsewhere.ts';
+import { atNewDestination, throughNewApplications } from './argocd-elsewhere.ts';
 import { claimsElsewhere, isKept, leftBehind, managedBy } from './argocd-resources.ts';
 import { marks, trackedBy } from './argocd-tracking.ts';
 import { isFullyKnown, switchedOnBy, templatesOf, trimmedBy } from './argocd-templates.ts';
@@ -191,7 +191,9 @@ function reachOf({ was, is }: ObjectEvent & { readonly is: Thing }, view: Cluste
   if (was && isDeepStrictEqual(tellingOf(was), tellingOf(is))) return [];
   const { kind, metadata } = is.object;
   if (isKind(is, ARGO, 'Application'))
-    return syncs(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view)) ? throughSync(is, view) : [];
+    return syncs(is) && !(was && !isElsewhere(was, is) && isAtRest(was, is, view))
+      ? [...throughSync(is, view), ...atNewDestination(was, is)]
+      : [];
   if (isKind(is, ARGO, 'ApplicationSet')) return throughSet(was, is, view);
   if (kind === 'Restore') return throughRestore(is, view);
   if (isKind(is, FLUX_OPERATOR, 'FluxInstance'))

@@ -146,6 +146,8 @@ function search(value: unknown, found: Set<string>): void {
 
 /** Groups and users that stand for everybody, or for every pod of the cluster. OpenShift has all its users in the one with `oauth`. */
 const EVERYBODY = /^system:(?:anonymous|unauthenticated|authenticated(?::oauth)?|serviceaccounts)$/;
+/** The group of all ServiceAccounts of one namespace. */
+const PODS_OF = /^system:serviceaccounts:(.+)$/;
 /** What Kubernetes itself gives to everybody. */
 const HARMLESS = new Set(['system:basic-user', 'system:discovery', 'system:public-info-viewer']);
 const ADMINISTRATOR = new Set([
@@ -160,6 +162,10 @@ function bindingOpenings(binding: unknown): string[] {
   const subjects = listAt(binding, 'subjects').flatMap((one) => textAt(one, 'name') ?? []);
   const everybody = subjects.filter((one) => EVERYBODY.test(one));
   if (everybody.length > 0) return [`everybody gets the role ${role} (${everybody.join(', ')})`];
+  const pods = subjects
+    .flatMap((one) => PODS_OF.exec(one)?.[1] ?? [])
+    .filter((one) => one !== textAt(binding, 'metadata', 'namespace'));
+  if (pods.length > 0) return [`every pod of namespace ${pods.join(', ')} gets the role ${role} outside its namespace`];
   if (textAt(binding, 'kind') === 'ClusterRoleBinding' && ['admin', 'edit'].includes(role))
     return [`${subjects.join(', ')} may read Secrets and delete claims in every namespace (role ${role})`];
   if (/^system:(?:controller:|kube-|node$)/.test(role) && !ADMINISTRATOR.has(role))

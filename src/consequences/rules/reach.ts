@@ -23,6 +23,7 @@ import {
 } from './flux-resources.ts';
 import { withoutOwners } from './garbage-collector.ts';
 import { volumesOf } from './operators.ts';
+import { backupsIn } from './velero-backups.ts';
 import { dataBehind, isReleased, waitingData } from './waiting-data.ts';
 
 const ARGO = 'argoproj.io';
@@ -229,7 +230,7 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
       : 'It is on another cluster';
   if (kind === 'Backup')
-    return 'Velero deletes an expired backup once it runs and its storage is writable. It also deletes a backup that a DeleteBackupRequest names';
+    return 'Velero deletes an expired backup once it runs and its storage is writable. It also deletes a backup that a DeleteBackupRequest names, and forgets one whose storage gets another bucket';
   return metadata.deletionTimestamp === undefined
     ? keep
     : `It is Terminating, and goes when its pod is replaced. ${keep}`;
@@ -295,8 +296,14 @@ function deployedBy(application: Thing, view: ClusterView): Thing[] {
 /** Settings by which Argo CD knows what is its own, and what it leaves alone. */
 export const SETTINGS = /^argocd-(?:cm|cmd-params-cm)$/;
 
-/** The Applications that may act in another way once these objects are written: all under settings of Argo CD, and those of a project. */
+/** What depends on these settings. Velero forgets the backups of a storage location that is written with another bucket. */
 function governedBy(written: readonly Thing[], view: ClusterView): readonly Thing[] {
+  const locations = written.filter((one) => isKind(one, 'velero.io', 'BackupStorageLocation'));
+  return [...applicationsUnder(written, view), ...locations.flatMap((one) => backupsIn(one, view))];
+}
+
+/** The Applications that may act in another way once these objects are written: all under settings of Argo CD, and those of a project. */
+function applicationsUnder(written: readonly Thing[], view: ClusterView): readonly Thing[] {
   const namesOf = (kind: string): string[] =>
     written.flatMap(({ object }) => (object.kind === kind ? object.metadata.name : []));
   const [isAll, projects] = [namesOf('ConfigMap').some((name) => SETTINGS.test(name)), namesOf('AppProject')];

@@ -87,7 +87,7 @@ const PLACE = [
 
 function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was) return is ? overdue(is, view, `${nameOf(is)} is there`) : [];
-  if (is && isOpened(was, is)) {
+  if (is && isOpened(was, is) && !isMoved(was, is)) {
     const gone = overdue(was, view, `${nameOf(was)} is writable`);
     // no reason to keep the location closed for ever, and it may be the last copy: a person decides
     const asked = [...(isHeld(was) ? gone : []), ...lastCopies(was, view)];
@@ -109,13 +109,19 @@ function givenUp({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
     .map((thing) => ({ thing, through, data: 'unknown', may: true }));
 }
 
-/** A location is made, pointed at another bucket, or made writable. */
+/** A location is made, pointed at another bucket, or made writable; or Velero begins to read its bucket. */
 function opensBucket({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   // what drctl has made read-only, it opens again without a question
   if (!is || (textAt(is.object, 'spec', 'accessMode') === 'ReadOnly' && !(was && isHeld(was)))) return [];
   if (!was || isMoved(was, is)) return [unknownBackups(is)];
   // what drctl has made read-only, Velero had open before
-  return isOpened(was, is) && !isHeld(was) ? unlisted(was, view) : [];
+  if (isOpened(was, is) && !isHeld(was)) return unlisted(was, view);
+  return isSyncOff(was) && !isSyncOff(is) ? [unknownBackups(is)] : [];
+}
+
+/** With a period of 0, Velero does not look for backups in the bucket (velero.io/docs/main/api-types/backupstoragelocation). */
+function isSyncOff({ object }: Thing): boolean {
+  return /^[^1-9]+$/.test(textAt(object, 'spec', 'backupSyncPeriod') ?? '');
 }
 
 /** Only a backup that lies in the bucket shows that Velero has been there. `lastSyncedTime` may be that of an earlier bucket. */

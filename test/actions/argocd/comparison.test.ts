@@ -131,6 +131,15 @@ describe('argocd/unfreeze of an Application that was never synced, and whose sou
       guards: [{ name: 'compared' }],
     });
   });
+
+  it.each([
+    [{ annotations: { 'argocd.argoproj.io/tracking-id': 'shop:/PersistentVolumeClaim:blog/data' } }, 'blocked'],
+    [{ labels: { 'app.kubernetes.io/instance': 'shop' } }, 'blocked'],
+    [{ labels: { 'app.kubernetes.io/instance': 'blog' } }, 'satisfied'],
+  ])('with a claim in another namespace that has %j, it ends %s', async (marks, effect) => {
+    const hub = await layOut({ ...claimObject({}), metadata: { name: 'data', namespace: 'blog', ...marks } });
+    expect(await hub.carryOut('unfreeze', ALL, HERE)).toMatchObject({ effect });
+  });
 });
 
 it('argocd/freeze waits for a sync that prunes, also where drctl asked for it', async () => {
