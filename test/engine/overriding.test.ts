@@ -103,3 +103,30 @@ describe('overrides', () => {
     expect(await bench.run({ override: ['in-the-way:x'] })).toMatchObject({ outcome: 'succeeded' });
   });
 });
+
+describe('behind a block that was overridden', () => {
+  const benchWith = (second: string): Bench => {
+    const opens = { with: { boxes: { door: 'on' } } };
+    const bench = new Bench(
+      runbookOf({ p: { opens, b: { with: { boxes: { b: 'on' }, blocked: `misspelt,${second}` } } } }),
+    );
+    for (const name of ['misspelt', second]) bench.world.set(name, {});
+    return bench;
+  };
+  const override = ['in-the-way:misspelt'];
+
+  it('an earlier step gets its turn to remove the next one', async () => {
+    expect(await benchWith('door').run({ override, script: yes })).toMatchObject({ exit: 'exceptions' });
+  });
+
+  it('so it does on a resume', async () => {
+    const bench = benchWith('door');
+    expect(await bench.run({ script: yes })).toMatchObject({ exit: 'paused', waitingFor: ['b'] });
+    expect(bench.world.boxes.get('door')?.fields).toEqual({});
+    expect(await bench.resume({ override, script: yes })).toMatchObject({ exit: 'exceptions' });
+  });
+
+  it('one that stays stops the run at its step', async () => {
+    expect(await benchWith('wall').run({ override, script: yes })).toMatchObject({ exit: 'paused', waitingFor: ['b'] });
+  });
+});

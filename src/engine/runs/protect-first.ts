@@ -101,8 +101,15 @@ export async function protect(steps: readonly PlannedStep[], plan: Plan, context
   }
 }
 
-/** Asks about each blocked step now, before anything is stopped for a run that might not finish. False: the run drains. */
-export async function clearBlocked(steps: readonly PlannedStep[], context: RunContext): Promise<boolean> {
+/**
+ * Asks about each blocked step now, before anything is stopped for a run that might not finish. Behind one block there may be another.
+ * Only a whole plan, which `planAgain` makes, tells whether an earlier step will remove that one. False: the run drains.
+ */
+export async function clearBlocked(
+  steps: readonly PlannedStep[],
+  context: RunContext,
+  planAgain: () => Promise<Plan>,
+): Promise<boolean> {
   const left = steps.filter(({ protects }) => protects);
   // the run may rest at the first of them, and its end names only that one
   if (left.length > 1)
@@ -111,8 +118,12 @@ export async function clearBlocked(steps: readonly PlannedStep[], context: RunCo
       level: 'warning',
       data: { because: `${NOT_PROTECTED} ${leftText(left)}` },
     });
+  const stays = async ({ id, because, lasting }: PlannedStep): Promise<boolean> =>
+    lasting === true ||
+    steps.some((one) => one.id === id && one.because === because) ||
+    stepsOf(await planAgain()).find((one) => one.id === id)?.effect !== 'unknown';
   for (const instance of steps.flatMap((step) => instanceOf(step.id, context)))
-    if (!(await unblock(instance, context))) return false;
+    if (!(await unblock(instance, context, stays))) return false;
   return true;
 }
 

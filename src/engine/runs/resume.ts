@@ -7,7 +7,7 @@ import type { Plan } from '../../model/plan.ts';
 import type { Identity } from '../../model/target.ts';
 import type { Told } from '../../model/told.ts';
 import { drctlCommand } from '../../model/quote.ts';
-import { foldRun, hasEnded, lostChanges, type RunState } from '../../journal/fold.ts';
+import { foldRun, lostChanges, type RunState } from '../../journal/fold.ts';
 import { knownServers } from './approve-plan.ts';
 import { APPROVING } from '../questions/asker.ts';
 import { stepsToChooseAgain } from '../questions/choose-again.ts';
@@ -19,7 +19,7 @@ import type { Ending, RunResult } from './outcome.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
 import { hasOnlyProtected } from './protect-first.ts';
 import { endedInstances, findRegressed } from './regressed.ts';
-import { approve, begunAtAll, driverWordOf, planFor, protectFirst } from './run.ts';
+import { approve, begunAtAll, driverWordOf, planInRun, protectFirst } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
 import { stands } from '../questions/standing-answers.ts';
 
@@ -193,8 +193,7 @@ async function planAnew(
 ): Promise<Plan | undefined> {
   const { state } = context.recorder;
   if (state.actedSince(state.carriedTo) && !hasOnlyProtected(state, context)) return undefined;
-  const begun = begunAtAll(state) ? { env: context.environment(), began: new Set(Object.keys(state.steps)) } : {};
-  return planFor({ ...request, ...begun, isUrgent: true }, identity, onceDoneIn(state));
+  return planInRun(context, { ...request, isUrgent: true }, identity);
 }
 
 /** The whole plan, here, and a step has begun to act on it. */
@@ -203,10 +202,6 @@ function isApproved(context: Pick<RunContext, 'recorder'>, request: ResumeReques
   const isYes = ({ kind, step, answer }: RunState['answers'][number]): boolean =>
     kind === 'confirm' && step === undefined && answer.value === 'yes';
   return state.actedSince(state.carriedTo) && state.answers.some((one) => isYes(one) && stands(one, state, request));
-}
-
-function onceDoneIn(state: RunState): ReadonlySet<string> {
-  return new Set(Object.values(state.steps).flatMap((step) => (hasEnded(step) ? [step.id] : [])));
 }
 
 /** Holds that were established come first: nothing is written under a freeze that has unfrozen meanwhile. */

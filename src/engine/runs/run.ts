@@ -4,7 +4,7 @@ import { contextsOf } from '../../model/in-context.ts';
 import type { RunOpened } from '../../model/journal.ts';
 import { stepsOf, type Plan } from '../../model/plan.ts';
 import type { Identity } from '../../model/target.ts';
-import type { RunState } from '../../journal/fold.ts';
+import { hasEnded, type RunState } from '../../journal/fold.ts';
 import type { Recovered } from '../../ports/prover.ts';
 import type { Driver } from '../../ports/run-store.ts';
 import { approvePlan, isEmpty, knownServers } from './approve-plan.ts';
@@ -42,6 +42,7 @@ import {
 import { blockedProtection, openProtection, withUnprotected } from './unprotected.ts';
 import { validateReviewed } from '../planning/reviewed.ts';
 import { proxyReadsAhead } from '../planning/proxy-reads.ts';
+import { overridesIn } from '../questions/override.ts';
 import { toldOf } from '../../model/told.ts';
 
 export interface OpenRequest extends RunRequest {
@@ -116,11 +117,7 @@ export async function approve(
  * Where later steps are blocked, or their rights are not known yet, protects first and asks about these. So nothing that people use is
  * stopped for a run that cannot finish. Undefined: the lanes may run.
  */
-export async function protectFirst(
-  plan: Plan,
-  context: RunContext,
-  request: DriveRequest,
-): Promise<Ending | undefined> {
+export async function protectFirst(plan: Plan, context: RunContext, request: RunRequest): Promise<Ending | undefined> {
   const { blocked } = lackingOf(plan, context, request);
   if (blocked.length === 0 && !plan.hasOpenReviews) return undefined;
   // what can protect once somebody has answered is asked about before anything else is
@@ -131,7 +128,7 @@ export async function protectFirst(
   const isClear =
     (await protect(first, plan, context)) &&
     (!plan.hasOpenReviews || (await isPermitted(plan, context, request))) &&
-    (await clearBlocked(others, context));
+    (await clearBlocked(others, context, () => planInRun(context, request, plan.target.identity)));
   return isClear
     ? undefined
     : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked), plan);
@@ -166,11 +163,23 @@ function unlessInterrupted<T>(drain: Drain, look: () => Promise<T>): Promise<T> 
   return Promise.race([look(), interrupted]);
 }
 
+/** The plan of a run that is open: what it has done and what a person has overridden counts. */
+export function planInRun(
+  { recorder: { state }, environment }: Pick<RunContext, 'environment' | 'recorder'>,
+  request: RunRequest & { readonly isUrgent?: boolean },
+  identity: Identity | undefined,
+): Promise<Plan> {
+  const begun = begunAtAll(state) ? { env: environment(), began: new Set(Object.keys(state.steps)) } : {};
+  const done = new Set(Object.values(state.steps).flatMap((step) => (hasEnded(step) ? [step.id] : [])));
+  return planFor({ ...request, ...begun, overridesOf: (step) => overridesIn(state, step) }, identity, done);
+}
+
 /** The plan of a runbook against the world as it is; also what `drctl plan` prints. With `isUrgent` it is `hurried`. */
 export async function planFor(
   request: Omit<PlanRequest, 'onceDone' | 'identity'> &
     Parameters<typeof planContextOf>[0] &
-    Pick<DriveRequest, 'kinds' | 'store'> & { readonly isUrgent?: boolean },
+    Pick<DriveRequest, 'kinds' | 'store'> &
+    Pick<PlanContext, 'overridesOf'> & { readonly isUrgent?: boolean },
   identity: Identity | undefined,
   onceDone: ReadonlySet<string>,
 ): Promise<Plan> {
@@ -186,7 +195,8 @@ export async function planFor(
     ...(request.began && { began: request.began }),
   };
   const look = async (onStep?: PlanContext['onStep']): Promise<Plan> => {
-    const out = { ...planContextOf(request), ...(onStep && { onStep }) };
+    const { overridesOf } = request;
+    const out = { ...planContextOf(request), ...(onStep && { onStep }), ...(overridesOf && { overridesOf }) };
     const { phases, looks } = await assemble(planRequest, out);
     const ways = proxyReadsAhead(phases, looks, environmentOf(request.parameters, request.target, out.impactAt), out);
     let slow = 0;

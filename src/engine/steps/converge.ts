@@ -53,14 +53,21 @@ async function oneTurn(loop: StepLoop): Promise<Turn> {
   return planned === 'stopped' ? 'stopped' : turnOf(planned, loop);
 }
 
-/** Asks about what blocks a step, until nothing does; performs nothing. False: the run drains. */
-export async function unblock(instance: Instance, context: RunContext): Promise<boolean> {
+/**
+ * Asks about what blocks a step, until nothing does; performs nothing. The steps before it have not run yet, and may remove a block:
+ * `stays` says whether they will not. False: the run drains.
+ */
+export async function unblock(
+  instance: Instance,
+  context: RunContext,
+  stays: (planned: PlannedStep) => Promise<boolean>,
+): Promise<boolean> {
   const loop = new StepLoop(instance, context);
   for (;;) {
     const planned = await planOnce(loop);
     if (planned === 'stopped') return false;
     if (!planned.protects) assertBudget(planned, context);
-    if (planned.effect !== 'blocked') return true;
+    if (planned.effect !== 'blocked' || !(await stays(planned))) return true;
     const turn = await turnOf(planned, loop);
     if (turn !== 'again') return turn !== 'stopped';
   }

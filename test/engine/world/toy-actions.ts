@@ -24,6 +24,7 @@ const setInput = z.object({
   twice: z.boolean().default(false),
   /** Only the first Change of a box is ready. */
   oneByOne: z.boolean().default(false),
+  /** Boxes that are in its way, with commas between them. A door is no longer in the way once it is set. */
   blocked: z.string().optional(),
 });
 
@@ -81,9 +82,12 @@ function planSet(
   seen: readonly KubeObject[],
   situation: Situation,
 ): Planned {
-  const stop = seen.find((one) => one.metadata.name === blocked);
+  const stop = (blocked?.split(',') ?? [])
+    .flatMap((name) => seen.filter(({ metadata }) => metadata.name === name))
+    .filter((one) => one.metadata.name !== 'door' || !JSON.stringify(one['spec']).includes('"on"'))
+    .find((one) => !guardsOf(one).some((guard) => isOverridden(guard, situation)));
   const items = itemsOf(input, seen, risk, twice);
-  if (stop && !guardsOf(stop).some((one) => isOverridden(one, situation)))
+  if (stop)
     return {
       effect: 'blocked',
       because: `${stop.metadata.name} is in the way`,
