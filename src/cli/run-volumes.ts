@@ -5,7 +5,7 @@ import { survey } from '../operations/survey.ts';
 import { scenarioAt } from './broken-scenario.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { giveImpact } from './run-run.ts';
-import { targetOf } from './session-flags.ts';
+import { targetOf, toldOfDisks } from './session-flags.ts';
 import { wire } from './wire.ts';
 import { printable } from './render/printable.ts';
 import { volumesText } from './render/volumes.ts';
@@ -17,6 +17,7 @@ interface SurveyFlags {
   readonly target?: string | undefined;
   readonly namespace?: string | undefined;
   readonly 'incident-start'?: string | undefined;
+  readonly 'lost-cluster'?: readonly string[] | undefined;
 }
 
 const NO_CLOUD = '. The target names no cloud, so nobody has looked for disks without a PersistentVolume';
@@ -30,7 +31,12 @@ export async function volumesCommand(flags: SurveyFlags): Promise<void> {
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
   const target = targetOf(flags.target, tools);
   const impact = giveImpact(flags['incident-start'], target, tools, scenarioAt(target, flags)?.impactAt);
-  const request = { target, ...impact, ...(flags.namespace !== undefined && { namespace: flags.namespace }) };
+  const request = {
+    target,
+    ...impact,
+    ...toldOfDisks(flags),
+    ...(flags.namespace !== undefined && { namespace: flags.namespace }),
+  };
   const rows = await survey(request, tools);
   if (flags.json) process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
   else if (rows.length === 0)

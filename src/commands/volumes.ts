@@ -1,6 +1,6 @@
 import { Args, Flags } from '@oclif/core';
 import { BaseCommand } from '../cli/base-command.ts';
-import { COMMON_FLAGS, INCIDENT_FLAG, TARGET_FLAGS } from '../cli/flags.ts';
+import { COMMON_FLAGS, DISK_FLAGS, INCIDENT_FLAG, TARGET_FLAGS } from '../cli/flags.ts';
 import { DrctlError } from '../model/errors.ts';
 
 export class Volumes extends BaseCommand {
@@ -9,6 +9,7 @@ export class Volumes extends BaseCommand {
     ...COMMON_FLAGS,
     ...TARGET_FLAGS,
     ...INCIDENT_FLAG,
+    'lost-cluster': DISK_FLAGS['lost-cluster'],
     namespace: Flags.string({ summary: 'Only volumes whose claim is in this namespace' }),
   };
 

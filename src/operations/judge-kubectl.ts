@@ -118,7 +118,9 @@ function unknownKinds(objects: readonly KubeObject[]): string[] {
 function undoerOf(object: KubeObject): string[] {
   const [by, { namespace }] = [deployerOf(object), object.metadata];
   if (by === undefined || namespace === undefined || !actsByItself(by)) return [];
-  return [`${by} has deployed this, and can undo it unless it is stopped. ${stopDeployerText(namespace)}.`];
+  return [
+    `${by} has deployed this, and can undo it unless it is stopped. drctl status shows whether a run has stopped it. ${stopDeployerText(namespace)}.`,
+  ];
 }
 
 /** A volume without a claim loses its disk as soon as its policy is Delete again. */

@@ -14,6 +14,8 @@ export interface SurveyRequest extends GivenImpact {
   readonly target: Target;
   /** Absent: the whole cluster. */
   readonly namespace?: string;
+  /** `--lost-cluster`: their disks count as those of the target. */
+  readonly lostClusters?: readonly string[];
 }
 
 export interface SurveyedVolume extends InventoryRow, DiskVerdict {
@@ -32,7 +34,7 @@ export async function survey(request: SurveyRequest, tools: Pick<Toolbox, 'openW
     await assertRegion(target.name, world);
     const found = await surveyWorld(world, {
       endpoint: 'cluster',
-      cluster: ownClusterOf(target),
+      cluster: ownClusterOf(target, request.lostClusters),
       ...(namespace !== undefined && { namespace }),
     });
     const rows = inventoryOf(found);

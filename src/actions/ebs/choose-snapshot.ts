@@ -138,10 +138,10 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
   const why = disk
     ? leftText(disk, of, only, first.mayBeEmpty)
     : strange.length > 0
-      ? `the only snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
+      ? `the newest snapshot of ${of} is of cluster ${strange.join(' and ')}, and nothing tells that this one takes its place`
       : others.length > 0
         ? severalText(several, of)
-        : `the only snapshot of ${of} was copied here after the disaster began: from when its data is, nobody can tell`;
+        : `the newest snapshot of ${of} was copied here after the disaster began: from when its data is, nobody can tell`;
   return {
     effect: 'blocked',
     because: `${why}${unclear.length > 1 ? ` (and ${unclear.length - 1} more claims)` : ''}`,

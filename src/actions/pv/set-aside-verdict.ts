@@ -12,7 +12,7 @@ export type Verdict =
   | { readonly is: 'gone' | 'restored' }
   /** `on` absent: nothing was made for it yet. */
   | { readonly is: 'new'; readonly live: ClaimFacts; readonly on?: OwnVolume }
-  | { readonly is: 'refused'; readonly because: string; readonly guard?: Guard };
+  | { readonly is: 'refused'; readonly because: string; readonly guard?: Guard; readonly survives?: true };
 
 /**
  * Only what is proven to be empty is given up: EC2 shows its volume, and made it after the incident start, from nothing. And only
@@ -30,8 +30,10 @@ export function verdictOf(match: Match, survey: Survey, situation: Situation): V
   if (on?.cloud?.snapshotId !== undefined) return { is: 'restored' };
   // a populator fills a volume that EC2 made from nothing
   if (live.dataSource !== undefined) return { is: 'restored' };
-  const because = doubtOf(live, on, survey, impactAt) ?? olderOf(match, on, survey, impactAt);
+  const because = doubtOf(live, on, survey, impactAt);
   if (because !== undefined) return { is: 'refused', because };
+  const older = olderOf(match, on, survey, impactAt);
+  if (older !== undefined) return { is: 'refused', because: older, survives: true };
   const filled = filledGuard(live, on);
   if (filled && !isOverridden(filled, situation))
     return {
@@ -83,7 +85,7 @@ function olderOf(
     const made = cloud ? `, made at ${cloud.createTime}` : '';
     return `${pv?.name ?? 'no PersistentVolume'} (${cloud?.id ?? pv?.handle ?? '?'}${made}${pv ? `, ${pv.phase}` : ''})`;
   });
-  return `an older volume of it survives: ${names.join(', ')}; pv/rebind with "newClaims: replace" gives it that back`;
+  return `an older volume of it survives: ${names.join(', ')}. It may have newer data than any backup`;
 }
 
 /** Only its object is left: EC2 was asked and has no such volume. */

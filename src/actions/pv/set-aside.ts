@@ -12,6 +12,7 @@ import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { retainAllLine } from '../../model/retain-line.ts';
+import { shortRun } from '../../model/short-run.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
@@ -198,14 +199,35 @@ function blocked(refusals: readonly string[][], judged: readonly Judged[], next:
     effect: 'blocked',
     because: `${first.join(': ')}${more}`,
     next,
+    // no step takes an old volume away, so the plan says it before anything is stopped
+    ...(hasSurvivor(judged) && { lasting: true }),
     guards: judged.flatMap(({ verdict }) => (verdict.is === 'refused' && verdict.guard ? [verdict.guard] : [])),
     evidence: [{ title: 'What speaks against it', columns: ['claim', 'finding'], rows: refusals }, tableOf(judged)],
   };
 }
 
+function hasSurvivor(judged: readonly Judged[]): boolean {
+  return judged.some(({ verdict }) => verdict.is === 'refused' && verdict.survives);
+}
+
+function survivorLines(namespace: string, { run, target, impactAt = 'TIME' }: Situation): string[] {
+  const params = ['--target', target, '--param', `namespace=${namespace}`, '--param', 'manifests=FOLDER'];
+  return [
+    `see what each disk is: drctl volumes --namespace ${namespace}`,
+    ...(run === undefined
+      ? []
+      : [
+          `to use the old volumes, end this run; what it has protected stays so: drctl abort ${shortRun(run)} --because REASON`,
+        ]),
+    `put the claims back on their old volumes: ${commandLine(['drctl', 'run', 'namespace-deleted', ...params, '--incident-start', impactAt])}`,
+    'in a runbook of your own, pv/rebind with "newClaims: replace" does that',
+  ];
+}
+
 function nextOf(judged: readonly Judged[], workloads: Workloads, situation: Situation): readonly string[] {
   if (judged.some(({ verdict }) => verdict.is === 'refused' && verdict.because === NO_IMPACT)) return [SAY_IMPACT];
   const namespace = judged[0]?.match.claim.namespace ?? '';
+  if (hasSurvivor(judged)) return survivorLines(namespace, situation);
   // a disk that was restored can vanish: EC2 deletes one that it may not decrypt
   const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');
   const lines = gone

@@ -97,7 +97,8 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
       ...save,
       ...stopLines(match).map((line, at) => (at === 0 ? `if the disk is gone for good: ${line}` : line)),
       `then delete the claim: kubectl delete pvc -n ${claim.namespace} ${claim.name}`,
-      `then its PersistentVolume; drctl looks for snapshots when you resume: ${drop}`,
+      `then its PersistentVolume: ${drop}`,
+      'then resume. namespace-deleted and cluster-lost look for snapshots. In other runbooks, name one with --choose',
     ];
   },
   'cannot-see-volume': () => ['give the target a region: drctl target add --help'],
@@ -267,9 +268,9 @@ export function unblockLines(
   if (claim.chosen?.startsWith('snap-') && !candidates.some((one) => isNamed(one, claim.chosen)))
     return [
       `see whether ${claim.chosen} is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
-      `if its tags name an earlier name of this claim, make a disk of it: ${commandLine(['aws', 'ec2', 'create-volume', '--snapshot-id', claim.chosen, '--availability-zone', 'ZONE'])}`,
+      'only a step with ebs/restore makes a disk by itself, as in namespace-deleted and cluster-lost',
+      `if this runbook has none, or the tags name an earlier name of this claim, make the disk: ${commandLine(['aws', 'ec2', 'create-volume', '--snapshot-id', claim.chosen, '--availability-zone', candidates.find(({ cloud }) => cloud)?.cloud?.zone ?? 'ZONE'])}`,
       `then name that disk: --choose ${claim.namespace}/${claim.name}=VOLUME`,
-      'in a runbook of your own, only a step with ebs/restore makes a disk by itself',
     ];
   const lines = first.next ?? (leaving.includes(match) ? terminatingLines(leaving) : NEXT[first.code](match, first));
   const deletes = lines.some((line) => MAY_DELETE.test(line));

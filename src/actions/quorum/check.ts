@@ -46,8 +46,8 @@ type Input = z.infer<typeof input>;
 
 type OfMembers = { readonly facts: Facts } | { readonly states: readonly MemberState[] };
 
-/** `size`: how many members the StatefulSet has, or gets when drctl starts it; 0 where it is not there. */
-type Seen = OfMembers & { readonly size: number };
+/** `size`: how many members the StatefulSet has, or gets when drctl starts it; 0 where it is not there. `isOff`: it has no replica, and no operator will give it one. */
+type Seen = OfMembers & { readonly size: number; readonly isOff: boolean };
 
 /**
  * All members start or none, because members with empty volumes form a healthy quorum that has lost everything (fact 28).
@@ -82,7 +82,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const size = set
     ? Math.max(numberAt(set, 'spec', 'replicas') ?? 1, Number(set.metadata.annotations?.[REPLICAS_NOTE]) || 0)
     : 0;
-  return { size, ...(await observeMembers(given, world, situation)) };
+  const isOff = set !== undefined && numberAt(set, 'spec', 'replicas') === 0 && !set.metadata.ownerReferences?.length;
+  return { size, isOff, ...(await observeMembers(given, world, situation)) };
 }
 
 async function observeMembers(
@@ -148,6 +149,14 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
         `in a copy of the runbook, give each step about ${given.statefulSet} its ${seen.size} members and their claims`,
       ],
       lasting: true,
+    };
+  if (seen.isOff && given.stage === 'ready')
+    return {
+      effect: 'blocked',
+      because: `StatefulSet ${given.namespace}/${given.statefulSet} has 0 replicas, so no member will start`,
+      next: [
+        `once each member has its own volume, start them: kubectl -n ${given.namespace} scale statefulset/${given.statefulSet} --replicas=${given.members}`,
+      ],
     };
   return 'facts' in seen ? planVolumes(given, seen.facts, situation) : planReady(given, seen.states);
 }

@@ -210,11 +210,17 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
 }
 
 /** An action knows neither its step nor how the target is called on the command line, and a person may paste it where another context is current. */
-export function asTyped(next: string, { at }: Step, id: string, { target, contexts, impactAt }: PlanContext): string {
+export function asTyped(
+  next: string,
+  { at }: Step,
+  id: string,
+  { target, contexts, impactAt, lostClusters = [] }: PlanContext,
+): string {
   const since = impactAt === undefined ? '' : ` --incident-start ${impactAt}`;
+  const lost = lostClusters.map((name) => ` --lost-cluster ${quoted(name)}`).join('');
   const typed = next
     .replace(' STEP ', ` ${quoted(id)} `)
-    .replace(/drctl volumes(?: --namespace \S+)?/, `$& --target ${quoted(target)}${since}`);
+    .replace(/drctl volumes(?: --namespace \S+)?/, `$& --target ${quoted(target)}${since}${lost}`);
   return inPlace(typed, at, contexts);
 }
 

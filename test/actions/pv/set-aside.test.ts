@@ -172,7 +172,7 @@ describe('pv/set-aside recognises a new claim by evidence, or stops', () => {
     },
     {
       why: 'an older volume of it is Released',
-      says: `an older volume of it survives: pv-0 (vol-0, made at ${BEFORE}, Released); pv/rebind`,
+      says: `an older volume of it survives: pv-0 (vol-0, made at ${BEFORE}, Released). It may have newer data`,
       still: { objects: [pvObject(), newPv(), claim()], volumes: [ec2Volume(), cloud()] },
     },
     {
@@ -239,6 +239,16 @@ describe('pv/set-aside recognises a new claim by evidence, or stops', () => {
 
   it.each(cases)('$why', async ({ says, still, situation = { impactAt }, with: given = input }) => {
     expect(blockedBecause(await plan(still, situation, given))).toContain(says);
+  });
+
+  it('an older volume blocks the plan itself, which names the runbook that uses it', async () => {
+    const planned = await plan(
+      { objects: [pvObject(), newPv(), claim()], volumes: [ec2Volume(), cloud()] },
+      { impactAt },
+      input,
+    );
+    expect(planned).toMatchObject({ effect: 'blocked', lasting: true });
+    expect(planned.effect === 'blocked' && planned.next.join('\n')).toContain('drctl run namespace-deleted --target ');
   });
 
   it('an older PersistentVolume whose EC2 volume is gone stands in nobody’s way', async () => {

@@ -279,3 +279,26 @@ it.each([
   };
   expect(await volumes([{}, {}, {}], [...three.flatMap(member), set])).toMatchObject({ effect });
 });
+
+it.each([
+  [[], 'blocked'],
+  [[{ apiVersion: 'etcd.example/v1', kind: 'Cluster', name: 'etcd', uid: 'u' }], 'changes'],
+])(
+  'quorum/check does not wait for a set without replicas, unless it has an owner: %j',
+  async (ownerReferences, effect) => {
+    const metadata = { namespace: 'shop', name: 'etcd', ownerReferences };
+    const objects = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 0 } }];
+    const input = {
+      namespace: 'shop',
+      service: 'etcd',
+      statefulSet: 'etcd',
+      members: 3,
+      stage: 'ready',
+      url: 'http://{member}/',
+    };
+    const http = () => Promise.reject(new DrctlError('CannotSee', 'target', 'refused'));
+    const planned = await planIn(quorumCheck, input, { objects, http });
+    expect(planned.effect).toBe(effect);
+    if (planned.effect === 'blocked') expect(planned.next.join('')).toContain('scale statefulset/etcd --replicas=3');
+  },
+);
