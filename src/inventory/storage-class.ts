@@ -13,6 +13,8 @@ export interface ClassFacts {
   readonly isEncrypted?: true;
   /** Claims that name no class get it. */
   readonly isDefault: boolean;
+  /** RFC 3339. */
+  readonly createdAt?: string;
   /** The only zones in which its disks are made (`allowedTopologies`). Absent: any. */
   readonly zones?: readonly string[];
 }
@@ -40,11 +42,20 @@ export function classFactsOf(object: KubeObject): ClassFacts {
     provisioner: textAt(object, 'provisioner') ?? '',
     mountOptions: textsAt(object, 'mountOptions'),
     isDefault: object.metadata.annotations?.[DEFAULT] === 'true',
-    ...definedOf({ fsType: typeof fsType === 'string' && fsType !== '' ? fsType : undefined }),
+    ...definedOf({
+      fsType: typeof fsType === 'string' && fsType !== '' ? fsType : undefined,
+      createdAt: object.metadata.creationTimestamp,
+    }),
   };
 }
 
-/** The class that a claim names, or the default one where it names none. */
+/**
+ * The class that a claim names, or the default one where it names none. Of several defaults Kubernetes takes the newest, and then the first
+ * by name (kubernetes pkg/volume/util/storageclass.go, `GetDefaultClass`).
+ */
 export function classOf(named: string | undefined, classes: readonly ClassFacts[]): ClassFacts | undefined {
-  return classes.find((one) => (named === undefined ? one.isDefault : one.name === named));
+  if (named !== undefined) return classes.find(({ name }) => name === named);
+  return classes
+    .filter(({ isDefault }) => isDefault)
+    .toSorted((a, b) => (b.createdAt ?? '').localeCompare(a.createdAt ?? '') || (a.name < b.name ? -1 : 1))[0];
 }

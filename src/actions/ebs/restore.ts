@@ -230,12 +230,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear, situation);
   const { nodes, volumes } = seen.survey;
-  const kept = disksIn(
-    seen.survey,
-    (disk) => !isMadeAfter(disk.createTime, situation.impactAt) || isRestored(disk, situation),
-  );
-  const zones = new Map([...kept].map(([name, { zone }]) => [name, zone]));
-  const oldZones = new Map([...zones].filter(([name]) => !isMadeAfter(kept.get(name)?.createTime, situation.impactAt)));
+  const zonesOf = (counts: Parameters<typeof disksIn>[1]) =>
+    [...disksIn(seen.survey, counts)].map(([name, { zone }]) => [name, zone] as const);
+  const oldZones = new Map(zonesOf((disk) => !isMadeAfter(disk.createTime, situation.impactAt)));
+  const zones = new Map([...oldZones, ...zonesOf((disk) => isRestored(disk, situation))]);
   const objects = seen.objects.filter(({ kind }) => !kind.startsWith('PersistentVolume'));
   const placed = found.map((one) => ({
     ...one,

@@ -43,10 +43,19 @@ export async function workloadsIn(namespace: string, kube: KubeReader): Promise<
   return (await Promise.all(lists)).flat();
 }
 
+/** Later than the time of each class that is there. */
+const NOT_YET = '9999';
+
 /** Those of the cluster, then those that the manifests will make. */
 export async function classesIn(manifests: readonly KubeObject[], kube: KubeReader): Promise<ClassFacts[]> {
   const live = await kube.facts('storage.k8s.io/v1', 'StorageClass', {}, classFactsOf);
-  return [...live, ...manifests.filter(({ kind }) => kind === 'StorageClass').map(classFactsOf)];
+  const coming = manifests.filter(
+    ({ kind, metadata }) => kind === 'StorageClass' && !live.some(({ name }) => name === metadata.name),
+  );
+  return [
+    ...live,
+    ...coming.map((one) => classFactsOf({ ...one, metadata: { ...one.metadata, creationTimestamp: NOT_YET } })),
+  ];
 }
 
 /**
@@ -59,9 +68,12 @@ export function placeFor({ name: claim, storageClass }: ExpectedClaim, placing: 
   const pods = objects.flatMap((one) => mountingOf(one, claim, objects) ?? []);
   const [pod] = pods;
   const isOwn = (name: string): boolean => name === claim || pods.some((one) => one.isOwn(name));
-  const beside = [...zones].find(([name]) => name !== claim && isOwn(name))?.[1];
-  if (beside !== undefined) return { zone: beside, isGuess: false };
   const usable = nodes.filter(({ usable, zone }) => usable && zone !== undefined);
+  // a copy of a disk in a zone without nodes is made to leave that zone, and the other disks of its pod have to follow
+  const isLeft = (zone: string): boolean =>
+    zone === placing.oldZones.get(claim) && !usable.some((one) => one.zone === zone);
+  const beside = [...zones].find(([name, zone]) => name !== claim && isOwn(name) && !isLeft(zone))?.[1];
+  if (beside !== undefined) return { zone: beside, isGuess: false };
   const selected = usable.filter(({ labels = {} }) => pods.every(({ spec }) => mayRunOn(spec, labels)));
   const tolerated = selected.filter(({ taints }) => pods.every(({ spec }) => untolerated(spec, taints) === undefined));
   const allowed = tolerated.length > 0 ? tolerated : selected;

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
+import { placeFor } from '../../../src/actions/ebs/zones.ts';
+import { nodeFactsOf } from '../../../src/inventory/survey.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -159,4 +161,24 @@ it.each([
   const spec = { instances: [{ name: 'a' }], nodeSets: [{ name: 'a', count: 1, volumeClaimTemplates }] };
   const volumes = [ec2VolumeFor('vol-1', other, { zone: 'eu-west-1c' })];
   expect(await planFor(claim, [object(type, spec)], { volumes })).toMatchObject({ zone: 'eu-west-1c' });
+});
+
+it.each([
+  ['leaves it, if its own old disk is there too', { data: 'dead', logs: 'dead' }, {}, 'a'],
+  ['follows the other one, once that has left', { data: 'dead', logs: 'dead' }, { logs: 'b' }, 'b'],
+  ['goes there, if only the other disk is left: a node may still start', { logs: 'dead' }, {}, 'dead'],
+])('the other disk of a pod is in a zone without nodes. A new disk %s', (_, old, made, zone) => {
+  const volumes = ['data', 'logs'].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
+  const place = placeFor(
+    { namespace: 'shop', name: 'data' },
+    {
+      objects: [object('apps/v1 Deployment', { template: { spec: { volumes } } })],
+      nodes: ['a', 'b'].map((one) => nodeFactsOf(nodeObject(one, one))),
+      classes: [],
+      volumes: [],
+      oldZones: new Map(Object.entries(old)),
+      zones: new Map(Object.entries({ ...old, ...made })),
+    },
+  );
+  expect(place.zone).toBe(zone);
 });
