@@ -4,7 +4,7 @@ import { listItemsOf } from '../model/list-items.ts';
 import { DrctlError } from '../model/errors.ts';
 import { commandLine } from '../model/quote.ts';
 import { parseYaml } from '../model/yaml.ts';
-import type { KubeObject, ReadWorld, SourceFile } from '../ports/read-world.ts';
+import { type KubeObject, MANIFEST_FILE, type ReadWorld, type SourceFile } from '../ports/read-world.ts';
 
 /** An object of a manifest file, and where it stands. */
 export interface Manifest {
@@ -16,8 +16,6 @@ export interface Manifest {
 
 /** The code of a file that is there, and holds no manifests. */
 export const UNREADABLE = 'ManifestUnreadable';
-
-const MANIFEST_FILE = /\.(ya?ml|json)$/;
 
 /** Relative paths start at the runbook's directory. Throws `NoManifests` when the path holds none: never "nothing to do". */
 export async function readManifests(world: ReadWorld, path: string, baseDir: string): Promise<Manifest[]> {

@@ -124,6 +124,9 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
+/** The names of the files that count in a manifest directory. */
+export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
+
 /** A file of a manifest directory. */
 export interface SourceFile {
   readonly path: string;

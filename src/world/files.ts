@@ -1,9 +1,8 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { join, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { DrctlError, messageOf } from '../model/errors.ts';
-import type { SourceFile } from '../ports/read-world.ts';
+import { MANIFEST_FILE, type SourceFile } from '../ports/read-world.ts';
 
-const MANIFEST = /\.(?:ya?ml|json)$/;
 const MAX_FILE = 4 * 1024 ** 2;
 const MAX_ALL = 64 * 1024 ** 2;
 const MAX_FILES = 10_000;
@@ -48,10 +47,37 @@ async function collect(directory: string, root: string, found: string[]): Promis
     const isFile = linked ? (await stat(path)).isFile() : entry.isFile();
     // a link to a directory within would give its files twice
     if (entry.isDirectory()) await collect(path, root, found);
-    else if (isFile && MANIFEST.test(entry.name)) found.push(path);
+    else if (isFile && MANIFEST_FILE.test(entry.name)) found.push(path);
+    else if (isFile && !/(?:^|[\\/])\.|\.md$/.test(relative(root, await realpath(path)))) await assertNoDump(path);
     if (found.length > MAX_FILES) throw tooLarge(root, `it holds more than ${MAX_FILES} manifests`);
   }
   return found;
+}
+
+/** How a file of Kubernetes objects begins, after its comments. A script or a template may hold such objects too, and is none. */
+const OBJECTS = /^(?:#.*\n|[\s{[-])*"?(?:apiVersion|kind|items)"?:/;
+
+/** A dump of volumes wins over the tags of disks. If it were passed by for its name, a claim could get the wrong disk. */
+async function assertNoDump(path: string): Promise<void> {
+  if ((await stat(path)).size > MAX_FILE) return;
+  // a key that only root may read is no reason to stop
+  const bytes = await readFile(path).catch(() => new Uint8Array());
+  const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+  if (!OBJECTS.test(text.slice(0, 4096)) || !/\bkind"?: *"?PersistentVolume\b/.test(text) || text.includes('{{'))
+    return;
+  throw new DrctlError(
+    'FilesUnreadable',
+    'user',
+    `${path} has PersistentVolumes, and drctl reads only files that end with .yaml, .yml or .json`,
+    {
+      nextSteps: ['if it is to count, give it such a name. Otherwise move it out of that folder'],
+    },
+  );
+}
+
+/** Windows PowerShell writes `kubectl get pv -o yaml > file` as UTF-16, with a byte order mark. */
+function encodingOf([first, second]: Uint8Array): string {
+  return first === 0xff && second === 0xfe ? 'utf-16le' : 'utf-8';
 }
 
 async function assertWithin(link: string, root: string): Promise<void> {
@@ -66,7 +92,8 @@ async function readWhole(path: string): Promise<string> {
   const { size } = await stat(path);
   if (size > MAX_FILE) throw tooLarge(path, `it is over ${MAX_FILE / 1024 ** 2} MiB`);
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(await readFile(path));
+    const bytes = await readFile(path);
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch (error) {
     throw unreadable(path, error);
   }
@@ -74,7 +101,7 @@ async function readWhole(path: string): Promise<string> {
 
 function unreadable(path: string, cause: unknown): DrctlError {
   return new DrctlError('FilesUnreadable', 'user', `${path} cannot be read: ${messageOf(cause)}`, {
-    nextSteps: ['name a file or directory that is there'],
+    nextSteps: ['name a file or directory that is there, that you may read, and whose text is UTF-8'],
     cause,
   });
 }

@@ -82,3 +82,27 @@ test('a file beyond all measure is refused', async () => {
   write('huge.yaml', 'x'.repeat(5 * 1024 ** 2));
   await expect(readFiles(dir)).rejects.toMatchObject({ code: 'FilesTooLarge' });
 });
+
+test.each([
+  ['pvs.txt', 'apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: PersistentVolume\n'],
+  ['old/pvs', '# of Monday\n---\n{apiVersion: v1, kind: PersistentVolume}'],
+  ['pvs.yaml.bak', '{\n  "kind": "PersistentVolume"\n}'],
+])('a dump of volumes named %s is not passed by', async (name, text) => {
+  write(name, text);
+  await expect(readFiles(dir)).rejects.toThrow(`${name} has PersistentVolumes`);
+});
+
+test.each([
+  ['claims.txt', 'kind: PersistentVolumeClaim'],
+  ['make.sh', 'cat <<END\nkind: PersistentVolume\nEND'],
+  ['pv.tpl', 'kind: PersistentVolume\nname: {{ name }}'],
+  ['.old/pvs', 'kind: PersistentVolume'],
+])('%s is passed by', async (name, text) => {
+  write(name, text);
+  expect(await namesOf(dir)).toEqual([]);
+});
+
+test('a dump that PowerShell has written is read', async () => {
+  writeFileSync(join(dir, 'PVS.YAML'), '\uFEFFkind: List', 'utf16le');
+  expect(await readFiles(dir)).toMatchObject([{ text: 'kind: List' }]);
+});
