@@ -58,6 +58,14 @@ describe('what a cluster allows', () => {
     ]);
   });
 
+  it('is not missed for a kind that the API does not serve, where the plan makes its definition', async () => {
+    const at = new Rights(({ kind }) => kind === 'CustomResourceDefinition');
+    const create = (apiVersion: string, kind: string, name: string) => kube({ verb: 'create', apiVersion, kind, name });
+    const define = [create('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'probes.watch.example')];
+    const use = [create('watch.example/v1', 'Probe', 'db'), create('other.example/v1', 'Alarm', 'db')];
+    expect(await at.missing({ define, use })).toMatchObject([{ permission: 'create Alarm db' }]);
+  });
+
   it('keeps apart verbs, kinds, subresources, namespaces and endpoints', async () => {
     const at = new Rights(() => false);
     const found = await at.missing({
@@ -168,7 +176,14 @@ class Rights {
       return Promise.resolve({ allowed, reason: allowed ? 'DryRunOperation' : 'UnauthorizedOperation' });
     };
     this.#world = {
-      kube: () => ({ get: never, list: never, facts: never, resource: never, dryRun: never, access }),
+      kube: () => ({
+        get: never,
+        list: never,
+        facts: never,
+        resource: () => Promise.resolve(undefined),
+        dryRun: never,
+        access,
+      }),
       cloud: { volumes: never, snapshots: never, instances: never, permitted },
       http: never,
       files: never,
@@ -242,7 +257,12 @@ function phaseOf(steps: Steps): PlannedPhase {
 function changeOf(permission: Permission): Change {
   return {
     kind: KIND.kind,
-    object: { endpoint: 'cluster', apiVersion: 'v1', kind: 'Thing', name: 'thing' },
+    object: {
+      endpoint: 'cluster',
+      kind: 'Thing',
+      name: 'thing',
+      ...(permission.endpoint !== 'aws' && permission.access),
+    },
     before: null,
     after: null,
     risk: 'safe',

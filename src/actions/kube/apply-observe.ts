@@ -17,6 +17,7 @@ import { type EmptyClaim, emptyClaims } from './empty-claims.ts';
 import { wouldSwitchOn } from './held-objects.ts';
 import { withClaimsKept } from './kept-claims.ts';
 import { fillsNewVolume, runsLater } from './hooks.ts';
+import { lateProgramsText } from './late-programs.ts';
 import { strippedOf } from './strip.ts';
 import { unmetNeeds } from './unmet-needs.ts';
 import { type Freed, freedVolumes } from './freed-volumes.ts';
@@ -76,6 +77,8 @@ export interface ApplySeen {
   readonly freed: readonly Freed[];
   /** What workloads of the directory need and nobody has, as a warning. */
   readonly unmet?: string;
+  /** Drivers and operators of the directory that this step leaves out, as a warning. */
+  readonly late?: string;
 }
 
 export async function observeApply(
@@ -120,7 +123,10 @@ export async function observeApply(
         kube,
       );
   const homeless = only ? undefined : await homelessIn(own, given, situation, kube);
+  const leftOut = only || given.only ? [] : manifests.filter(({ object }) => !isApplied(object));
+  const late = await lateProgramsText(leftOut, kube);
   return {
+    ...(late !== undefined && { late }),
     ...(homeless !== undefined && { homeless }),
     ...(unmet !== undefined && { unmet }),
     hooks: namesOf(own.filter(({ object }) => runsLater(object))),

@@ -42,7 +42,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
   const refused = [
     ...refusals(given, seen, situation),
     ...tried.flatMap(({ one, change }) =>
-      'refusal' in change ? [{ key: one.key, text: change.refusal, file: one.file }] : [],
+      'refusal' in change ? [{ key: one.key, text: change.refusal, file: one.file, ...classNext(one) }] : [],
     ),
   ];
   // no earlier step ends these, unless it makes the object anew
@@ -88,6 +88,17 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
   };
 }
 
+/** Most classes have policy Delete, and the disks of a lost cluster need theirs. */
+function classNext({ object, file }: Wanted): { readonly next?: readonly string[] } {
+  if (object.kind !== 'StorageClass') return {};
+  return {
+    next: [
+      `write "reclaimPolicy: Retain" into it, in ${file}. Then resume with --accept-definition and --because`,
+      'or make only this class yourself, with kubectl, and resume',
+    ],
+  };
+}
+
 /** What was left out of the manifests, and which operator nobody has tried. */
 function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
   const { finished, installers, restores, wanted, unmet } = seen;
@@ -99,7 +110,7 @@ function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: str
       : undefined,
     // what is there with another value, and stays so, was filled in
     placeholderText(wanted.filter((one) => open.includes(one) || !one.live || holds(one.live, one.object))),
-    open.length > 0 ? unmet : undefined,
+    ...(open.length > 0 ? [unmet, seen.late] : []),
     untriedText(open.map(({ object }) => object)),
     open.length === 0 && finished.length > 0
       ? `drctl did not make these again, because they were carried out before: ${finished.join(', ')}`

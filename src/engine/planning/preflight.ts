@@ -1,6 +1,7 @@
 import pLimit from 'p-limit';
 import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
+import { groupOf } from '../../model/object-ref.ts';
 import { changesOf, NOT_ASKED, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
 import { resourcesOf } from '../../ports/disks.ts';
@@ -38,10 +39,34 @@ export async function missingPermissions(
   const found = await Promise.all(
     groupsOf(phases, kinds, ways).map(async (group): Promise<MissingPermission | undefined> => {
       const finding = await judge(group, ask);
+      if (finding && (await isToBeDefined(group, phases, world))) return undefined;
       return finding && { step: group.step, ...finding, reason: finding.reason.replace(/\.(?=$|,| \()/, '') };
     }),
   );
   return found.filter((one) => one !== undefined);
+}
+
+/** The API does not serve the kind yet, and the plan makes a definition in its group. Nobody can review a right for it before that. */
+async function isToBeDefined(
+  { every: [first] }: Group,
+  phases: readonly PlannedPhase[],
+  world: ReadWorld,
+): Promise<boolean> {
+  if (first.endpoint === 'aws') return false;
+  const { apiVersion, kind } = first.access;
+  const isDefinition = ({ object }: Change): boolean =>
+    object.kind === 'CustomResourceDefinition' &&
+    object.endpoint === first.endpoint &&
+    object.name.replace(/^[^.]*\./, '') === groupOf(apiVersion);
+  if (!stepsOf({ phases }).some((step) => [...changesOf(step), ...(step.foreseen ?? [])].some(isDefinition)))
+    return false;
+  return world
+    .kube(first.endpoint)
+    .resource(apiVersion, kind)
+    .then(
+      (served) => served === undefined,
+      () => false,
+    );
 }
 
 /**
