@@ -78,14 +78,17 @@ function otherProcess(pid: number): Process | undefined {
   return Number.isNaN(at) ? undefined : { start: new Date(at).toISOString(), dead: state.startsWith('Z') };
 }
 
-/** A container shares its host's boot but not its pids, so the pid namespace belongs to it. */
+/** A container shares its host's boot but not its pids, so the pid namespace belongs to it. A time namespace shifts the starts in /proc. */
 function bootOf(): string {
   // Two unknowns must not look like one boot.
   const unknown = `unknown ${process.pid}`;
   if (process.platform !== 'linux') return tryTo(darwinBoot) ?? unknown;
   const boot = tryTo(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
   const namespace = tryTo(() => readlinkSync('/proc/self/ns/pid'));
-  return boot !== undefined && namespace !== undefined ? `${boot} ${namespace}` : unknown;
+  const offsets = tryTo(() => readFileSync('/proc/self/timens_offsets', 'utf8')) ?? '';
+  const shift = /^boottime +(\S+) +(\S+)/m.exec(offsets)?.slice(1) ?? [];
+  if (boot === undefined || namespace === undefined) return unknown;
+  return [boot, namespace, ...(shift.every((one) => one === '0') ? [] : shift)].join(' ');
 }
 
 /** Not `kern.boottime`: it is moved whenever the clock is set, and printed in local time. */
