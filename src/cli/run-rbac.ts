@@ -5,16 +5,16 @@ import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { parseYaml } from '../model/yaml.ts';
 import { resourceOf } from '../model/kube-kinds.ts';
 import { listAt, textAt } from '../inventory/fields.ts';
-import { expressionsOf } from '../engine/planning/cel.ts';
-import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
-import { checkedThrough } from '../engine/planning/proxy-reads.ts';
+import { environmentOf } from '../engine/planning/environment.ts';
 import { ifSeen } from '../inventory/unless-forbidden.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
+import { MANIFEST_FILE } from '../ports/read-world.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { controllerKindsOn, findKinds } from './rbac-kinds.ts';
 import { missingRoles } from './rbac-missing.ts';
 import { rolesOf, type Needs } from './rbac-rules.ts';
+import { stepsAhead } from './rbac-steps.ts';
 import { givenParameters, parametersFile, targetOf, type ParameterFlags } from './session-flags.ts';
 import { policyOf, wire } from './wire.ts';
 import { yamlOf } from '../model/kubectl-yaml.ts';
@@ -52,9 +52,10 @@ async function missingOn(
   }
 }
 
-function printMissing(roles: readonly Json[], json: boolean): void {
+function printMissing(roles: readonly Json[], json: boolean, isWhole: boolean): void {
+  const but = isWhole ? '' : ', but for the steps that the warnings name: nobody has asked about these';
   if (json) process.stdout.write(`${JSON.stringify({ roles }, null, 2)}\n`);
-  else if (roles.length === 0) process.stdout.write('# You may do in Kubernetes all that this runbook needs.\n');
+  else if (roles.length === 0) process.stdout.write(`# You may do in Kubernetes all that this runbook needs${but}.\n`);
   else process.stdout.write(roles.map((role) => yamlOf(role)).join('---\n'));
 }
 
@@ -73,7 +74,7 @@ export async function rbac(flags: RbacFlags): Promise<void> {
   const namespaces = anew.map((one) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: one } }));
   const rolesFor = (user = 'operator') => rolesOf(needs, name, user);
   const roles = rolesFor(flags.user);
-  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json);
+  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json, found.isWhole);
   const document = { roles: [...namespaces, ...roles], policy: await policyOf(needs.scopes) };
   if (flags.json) process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
   else
@@ -92,44 +93,43 @@ function warnOfHub({ target, missing }: RbacFlags, tools: Toolbox): void {
   );
 }
 
-async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs> {
+async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs & { readonly isWhole: boolean }> {
   const loaded = loadRunbook(flags.runbook, tools);
   const { runbook } = loaded;
   const parameters = parametersFor(runbook, givenParameters(flags), parametersFile(flags));
-  const expressions = expressionsOf(runbook);
   const env = environmentOf(parameters, { name: 'rbac', class: 'sandbox' }, undefined);
   const baseDir = tools.shipped.has(flags.runbook) ? process.cwd() : loaded.baseDir;
   const served = await controllerKindsOn(flags.target, tools);
   const scopes: Scope[] = [];
   const objects: Json[] = [];
-  for (const step of runbook.phases.flatMap((phase) => [...phase.steps])) {
-    const action = tools.actions.get(step.uses);
-    const instances = instancesOf(step, env, expressions);
-    if (!action || 'waitsFor' in instances || isSwitchedOff(step.when, parameters)) continue;
-    for (const instance of instances) {
-      scopes.push(...checkedThrough(instance, env, { expressions }));
-      const rendered = expressions.render(step.with, instance.each ? { ...env, each: instance.each } : env);
-      if (!('value' in rendered)) continue;
-      const manifests = objectsIn((action.manifests?.(rendered.value) ?? []).map((path) => resolve(baseDir, path)));
-      objects.push(rendered.value, ...manifests);
-      const touched = action
-        .touches(rendered.value)
-        .filter((scope) => isNeeded(scope, served))
-        .flatMap((scope) => narrowed(scope, manifests));
-      if (touched.some(isWide))
-        process.stderr.write(
-          `warning: step ${instance.id}: its manifests cannot be read here, so its rule is over every kind; narrow it by hand\n`,
-        );
-      scopes.push(...touched);
-    }
+  const { inputs, checks, unplanned } = stepsAhead(runbook, env, tools.actions);
+  for (const { id, action, input } of inputs) {
+    const manifests = objectsIn((action.manifests?.(input) ?? []).map((path) => resolve(baseDir, path)));
+    objects.push(input, ...manifests);
+    const touched = action
+      .touches(input)
+      .filter((scope) => isNeeded(scope, served))
+      .flatMap((scope) => narrowed(scope, manifests));
+    if (touched.some(isWide))
+      process.stderr.write(
+        `warning: step ${id}: its manifests cannot be read here, so its rule is over every kind; narrow it by hand\n`,
+      );
+    scopes.push(...touched);
   }
+  scopes.push(...checks.scopes);
+  objects.push(...checks.kinds);
+  for (const id of unplanned)
+    process.stderr.write(
+      `warning: step ${id}: its input is not known here, so its rights are left out; add them by hand\n`,
+    );
   const remade = objects.filter(isNamespace).flatMap((one) => textAt(one, 'metadata', 'name') ?? []);
-  return { scopes, served, remade: new Set(remade), ...(await findKinds(objects, flags.target, tools)) };
-}
-
-/** Only where the condition is one parameter, and that is false. Any other condition may hold on the day of the run. */
-function isSwitchedOff(when: string | undefined, parameters: JsonObject): boolean {
-  return parameters[/^params\.(\w+)$/.exec(when ?? '')?.[1] ?? ''] === false;
+  return {
+    scopes,
+    served,
+    isWhole: unplanned.length === 0,
+    remade: new Set(remade),
+    ...(await findKinds(objects, flags.target, tools)),
+  };
 }
 
 /** Every recovery keeps CSI snapshots, and many clusters have none. Argo CD is another matter: it may run on another cluster. */
@@ -150,7 +150,7 @@ function objectsIn(paths: readonly string[]): JsonObject[] {
 function manifestFiles(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.(?:ya?ml|json)$/.test(name))
+    .filter((name) => MANIFEST_FILE.test(name))
     .map((name) => join(path, name));
 }
 
