@@ -160,3 +160,33 @@ describe('a Change that is harmless only after another one of its batch', () => 
     expect([...working.world.boxes.keys()]).toEqual(['a', 'b']);
   });
 });
+
+describe('two steps that lose data only together', () => {
+  const isPair = (names: readonly string[]): boolean => ['a', 'b'].every((name) => names.includes(name));
+
+  it('are not both sent when their phases run side by side', async () => {
+    const bench = new Bench(runbookOf({ one: { a: {} }, two: { b: {} } }, { needs: { two: [] } }));
+    // the plan does not see it, as where one of them is planned later
+    const foresight: Foresight = (changes, _, { beside } = {}) => {
+      const own = changes.map(({ object }) => object.name);
+      const isLost = isPair([...own, ...bench.world.boxes.keys()]) && own.length === 1;
+      const clashes = beside !== undefined && isPair([...own, ...beside.map(({ object }) => object.name)]);
+      return Promise.resolve(
+        changes.map(() => (isLost ? [claim('lost')] : clashes ? [{ ...claim('lost'), ifBeside: true as const }] : [])),
+      );
+    };
+    const result = await bench.run({ foresight, script: answers({ trouble: 'pause' }) });
+    expect(result.because).toContain('would delete PersistentVolumeClaim shop/data-0 with its data');
+    expect(bench.world.boxes.size).toBe(1);
+  });
+
+  it('stay blocked as the plan says, although each alone is harmless', async () => {
+    const bench = two();
+    const foresight: Foresight = (changes) => {
+      const own = changes.map(({ object }) => object.name);
+      return Promise.resolve(own.map((name) => (name === 'b' && isPair(own) ? [claim('lost')] : [])));
+    };
+    expect(await bench.run({ foresight, script: answers({ trouble: 'pause' }) })).toMatchObject({ waitingFor: ['b'] });
+    expect(bench.world.audit).toEqual([]);
+  });
+});

@@ -11,7 +11,7 @@ import type { Foresight } from '../../ports/foresight.ts';
 import type { Host } from '../../ports/host.ts';
 import { CANNOT_SEE, type ReadWorld } from '../../ports/read-world.ts';
 import type { BudgetGuard } from './budget.ts';
-import { type HeldBack, heldBackIn } from '../planning/foreseen.ts';
+import { type HeldBack, heldBackIn, readyIn } from '../planning/foreseen.ts';
 import { kindOf } from '../planning/kind-of.ts';
 import type { IdentityGuard } from '../cluster/identity.ts';
 import type { Recorder } from './recorder.ts';
@@ -33,6 +33,8 @@ export interface Executor {
   readonly draining: AbortSignal;
   readonly identity: IdentityGuard;
   readonly budget: BudgetGuard;
+  /** The batches of all steps, from before their last look until their last answer. Each is judged together with the others. */
+  readonly underWay: Set<readonly Change[]>;
   /** Resolves when no hold stands broken that this step must wait for. */
   readonly waitWhileHoldBroken: (step: string) => Promise<void>;
   /** Called for each Change of the step that is done. */
@@ -55,7 +57,22 @@ const AT_ONCE = 96;
 
 /** Performs the ready prefix of each item: Changes of one item in order, items side by side. */
 export async function performItems(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
-  const held = await heldBackIn(items, ex).catch(unlessBlind);
+  const [batch, beside] = [readyIn(items), [...ex.underWay].flat()];
+  ex.underWay.add(batch);
+  try {
+    return await performBatch(step, items, beside, ex);
+  } finally {
+    ex.underWay.delete(batch);
+  }
+}
+
+async function performBatch(
+  step: string,
+  items: readonly Item[],
+  beside: readonly Change[],
+  ex: Executor,
+): Promise<Performed> {
+  const held = await heldBackIn(items, beside, ex).catch(unlessBlind);
   if (held instanceof Error) return { done: [], moved: [], trouble: held, unknown: [] };
   const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);

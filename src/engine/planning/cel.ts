@@ -1,8 +1,9 @@
 import { compile, stepOf } from '../../expr/compile.ts';
 import type { Declared, Values } from '../../expr/declared.ts';
+import { ExpressionError } from '../../expr/expression-error.ts';
 import { renderTemplate } from '../../expr/template.ts';
 import type { Runbook } from '../../model/runbook.ts';
-import type { Environment, Expressions } from './environment.ts';
+import type { Environment, Expressions, NoValue } from './environment.ts';
 
 /** The expressions of one runbook, over what its steps have given so far. */
 export function expressionsOf(runbook: Pick<Runbook, 'parameters' | 'phases'>): Expressions {
@@ -12,16 +13,25 @@ export function expressionsOf(runbook: Pick<Runbook, 'parameters' | 'phases'>): 
     each: true,
   };
   return {
-    render: (value, env) => renderTemplate(value, valuesOf(env), declared, knownIn(env)),
+    render: (value, env) => unlessFailed(() => renderTemplate(value, valuesOf(env), declared, knownIn(env))),
     evaluate: (text, env) => {
       const expression = compile(text, declared);
       const known = knownIn(env);
       const waitsFor = expression.references
         .filter((reference) => !known(reference))
         .flatMap((reference) => stepOf(reference) ?? []);
-      return waitsFor.length > 0 ? { waitsFor } : { value: expression.evaluate(valuesOf(env)) };
+      return waitsFor.length > 0 ? { waitsFor } : unlessFailed(() => ({ value: expression.evaluate(valuesOf(env)) }));
     },
   };
+}
+
+function unlessFailed<T>(evaluate: () => T): T | NoValue {
+  try {
+    return evaluate();
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    return { waitsFor: [], fails: error.message };
+  }
 }
 
 /** A step's outputs are known once it ended, its answer once it was given; everything else always is. */

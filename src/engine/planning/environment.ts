@@ -12,10 +12,18 @@ export interface Environment {
   readonly each?: { readonly key: string; readonly value: Json };
 }
 
-/** What the engine needs of expressions; CEL lives behind it. `waitsFor` names steps whose outputs are not there yet. */
+/** An expression has no value. */
+export interface NoValue {
+  /** Steps whose outputs are not there yet. */
+  readonly waitsFor: readonly string[];
+  /** It will never have one, for this reason: a map lacks a key, for example. That blocks its step, and no other. */
+  readonly fails?: string;
+}
+
+/** What the engine needs of expressions; CEL lives behind it. */
 export interface Expressions {
-  render(value: Json, env: Environment): { readonly value: Json } | { readonly waitsFor: readonly string[] };
-  evaluate(text: string, env: Environment): { readonly value: Json } | { readonly waitsFor: readonly string[] };
+  render(value: Json, env: Environment): { readonly value: Json } | NoValue;
+  evaluate(text: string, env: Environment): { readonly value: Json } | NoValue;
 }
 
 export function environmentOf(
@@ -44,7 +52,7 @@ export function instancesOf(
   env: Environment,
   expressions: Expressions,
   fixed?: readonly string[],
-): readonly Instance[] | { readonly waitsFor: readonly string[] } {
+): readonly Instance[] | NoValue {
   if (step.forEach === undefined) return [{ id: step.id, step }];
   const evaluated = expressions.evaluate(step.forEach, env);
   if ('waitsFor' in evaluated) return evaluated;

@@ -140,19 +140,36 @@ export interface HeldBack {
   readonly early: ReadonlySet<Change>;
 }
 
-/** Of the ready Changes of these items, which are about to be sent side by side. */
-export async function heldBackIn(items: readonly Item[], { foresight, world }: Foreseeing): Promise<HeldBack> {
-  const changes = items.flatMap((item) => item.changes.slice(0, item.ready));
-  const found = await foresight(changes, world, { isAtOnce: items.filter(({ ready }) => ready > 0).length > 1 });
+export function readyIn(items: readonly Item[]): Change[] {
+  return items.flatMap((item) => item.changes.slice(0, item.ready));
+}
+
+/** Of the ready Changes of these items, which are about to be sent side by side. `beside` is what other steps are sending now. */
+export async function heldBackIn(
+  items: readonly Item[],
+  beside: readonly Change[],
+  { foresight, world }: Foreseeing,
+): Promise<HeldBack> {
+  const changes = readyIn(items);
+  const found = await foresight(changes, world, {
+    isAtOnce: items.filter(({ ready }) => ready > 0).length > 1,
+    beside,
+  });
   const refused = new Map<Change, string>();
   const early = new Set<Change>();
   for (const [index, change] of changes.entries()) {
     const all = found[index] ?? [];
     if (all.some(({ ifAlone }) => ifAlone)) early.add(change);
-    const now = { ...change, consequences: all.filter(({ ifAlone }) => !ifAlone) };
+    const now = { ...change, consequences: all.filter(({ ifAlone, ifBeside }) => !ifAlone && !ifBeside) };
+    const clash = all.find(({ ifBeside }) => ifBeside);
     const [loss] = lossesOf(now);
     const [first] = now.consequences;
     if (loss) refused.set(change, refusalOf(now) ?? '');
+    else if (clash)
+      refused.set(
+        change,
+        `${labelOf(change.object)} waits for another step: together they may delete ${labelOf(clash.object)}`,
+      );
     else if (first && !isShown(change, now))
       refused.set(change, `${labelOf(change.object)} has consequences by now that were not approved: ${first.through}`);
   }

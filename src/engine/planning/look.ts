@@ -12,7 +12,7 @@ import type { ReadWorld } from '../../ports/read-world.ts';
 import { CANNOT_SEE } from '../../ports/read-world.ts';
 import { UNREADABLE } from '../../inventory/manifests.ts';
 import { confined } from './confined.ts';
-import type { Environment, Expressions, Instance } from './environment.ts';
+import type { Environment, Expressions, Instance, NoValue } from './environment.ts';
 import { type Told, toldOf } from '../../model/told.ts';
 
 export interface PlanContext extends Told {
@@ -63,7 +63,7 @@ export async function lookAt(
 ): Promise<Look> {
   const scoped: Environment = instance.each ? { ...env, each: instance.each } : env;
   const rendered = out.expressions.render(instance.step.with, scoped);
-  if ('waitsFor' in rendered) return { instance, found: waiting(rendered.waitsFor) };
+  if ('waitsFor' in rendered) return { instance, found: withoutValue(rendered) };
   const action = actionOf(out.catalogue, instance.step.uses);
   const { namespace } = env.params;
   const about = typeof namespace === 'string' && namespace !== '' ? { about: namespace } : {};
@@ -163,8 +163,17 @@ export function actionOf(catalogue: ReadonlyMap<string, Action<ReadWorld>>, name
   return action;
 }
 
-function waiting(waitsFor: readonly string[]): { effect: 'unknown'; waitsFor: readonly string[]; because: string } {
-  return { effect: 'unknown', waitsFor, because: `needs what ${waitsFor.join(', ')} gives` };
+export const EXPRESSION_FAILS = 'an expression of this step fails: ';
+
+/** What a plan says of a step whose input, condition or keys are not known. */
+export function withoutValue({ waitsFor, fails }: NoValue): Look['found'] {
+  if (fails === undefined) return { effect: 'unknown', waitsFor, because: `needs what ${waitsFor.join(', ')} gives` };
+  return {
+    effect: 'blocked',
+    because: `${EXPRESSION_FAILS}${fails}`,
+    next: ['give the parameters that it reads, in a new run; or leave this step out with --skip'],
+    lasting: true,
+  };
 }
 
 /** A look as the plan shows it. */

@@ -15,7 +15,16 @@ import type { Runbook, Step } from '../../model/runbook.ts';
 import type { Identity, Target } from '../../model/target.ts';
 import { isForbidden, isTooSlow } from '../../ports/read-world.ts';
 import { environmentOf, instancesOf, type Environment, type Instance } from './environment.ts';
-import { actionOf, inputOf, lookAt, plannedStepOf, touchesOf, type Look, type PlanContext } from './look.ts';
+import {
+  actionOf,
+  inputOf,
+  lookAt,
+  plannedStepOf,
+  touchesOf,
+  withoutValue,
+  type Look,
+  type PlanContext,
+} from './look.ts';
 import { phasesWithConsequences } from './foreseen.ts';
 import { blockedOverBudget } from './budget.ts';
 import { maskEarlier } from './mask.ts';
@@ -143,7 +152,8 @@ async function planStep(
   limit: ReturnType<typeof pLimit>,
 ): Promise<PlannedStep[]> {
   const instances = instancesOf(step, env, out.expressions);
-  if ('waitsFor' in instances) return [plannedStepOf(unknownLook({ id: step.id, step }, instances.waitsFor), out)];
+  if ('waitsFor' in instances)
+    return [plannedStepOf({ instance: { id: step.id, step }, found: withoutValue(instances) }, out)];
   return Promise.all(
     instances.map((instance) =>
       limit(async () => {
@@ -170,17 +180,13 @@ export async function lookUnlessSettled(
   const { step } = instance;
   if (step.when !== undefined) {
     const when = out.expressions.evaluate(step.when, instance.each ? { ...env, each: instance.each } : env);
-    if ('waitsFor' in when) return { ...unknownLook(instance, when.waitsFor), ...inputOf(instance, env, out) };
+    if ('waitsFor' in when) return { instance, found: withoutValue(when), ...inputOf(instance, env, out) };
     if (when.value !== true)
       return { instance, found: { effect: 'satisfied', because: `its condition does not hold (${step.when})` } };
   }
   if (actionOf(out.catalogue, step.uses).kind === 'once' && onceDone.has(instance.id))
     return { instance, found: { effect: 'satisfied', because: 'done earlier' } };
   return lookAt(instance, env, out);
-}
-
-function unknownLook(instance: Instance, waitsFor: readonly string[]): Look {
-  return { instance, found: { effect: 'unknown', waitsFor, because: `needs what ${waitsFor.join(', ')} gives` } };
 }
 
 function anyConvergeChanges(phases: readonly PlannedPhase[], request: PlanRequest, out: PlanContext): boolean {

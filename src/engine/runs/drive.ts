@@ -120,6 +120,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       draining: drain.signal,
       identity,
       budget: new BudgetGuard(request.runbook.budget, () => spentChanges(recorder.state)),
+      underWay: new Set(),
       waitWhileHoldBroken: (step) => holds.waitWhileBroken(step),
       goesOn: (step) => heldUp.goesOn(step),
     },

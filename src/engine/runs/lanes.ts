@@ -3,7 +3,7 @@ import { isDrctlError } from '../../model/errors.ts';
 import { hasEnded } from '../../journal/fold.ts';
 import { isSendError } from '../../ports/door.ts';
 import type { RunContext } from '../steps/run-context.ts';
-import { type Instance, instancesOf } from '../planning/environment.ts';
+import { type Instance, instancesOf, leftOutBecause } from '../planning/environment.ts';
 import { actionOf, isProtecting, isProtection } from '../planning/look.ts';
 import { inOrderOfNeeds } from '../planning/plan.ts';
 import { runStep } from '../steps/step.ts';
@@ -117,10 +117,17 @@ export async function stopAllOnError(work: Promise<boolean>, context: Pick<RunCo
 
 /** The step itself, or each of its `forEach` keys in order. */
 async function runInstances(step: Step, context: RunContext): Promise<boolean> {
+  if (isLeftOutWithoutKeys(step, context)) return runInstance({ id: step.id, step }, context);
   const instances = await fixInstances(step, context);
   if (!instances) return false;
   for (const instance of instances) if (!(await runInstance(instance, context))) return false;
   return endKeys(step, instances.length, context);
+}
+
+/** A person may leave out a step whose `forEach` fails. */
+function isLeftOutWithoutKeys(step: Step, { environment, planning, recorder, skip }: RunContext): boolean {
+  const isLeftOut = leftOutBecause(step.id, skip) !== undefined || recorder.state.steps[step.id]?.end === 'skipped';
+  return isLeftOut && 'fails' in instancesOf(step, environment(), planning.expressions);
 }
 
 /** Like `runInstances`, but trouble in one namespace keeps no other one from its protection. */
@@ -161,10 +168,8 @@ async function fixInstances(step: Step, context: RunContext): Promise<readonly I
   const parent = context.recorder.state.steps[step.id];
   const instances = instancesOf(step, context.environment(), context.planning.expressions, parent?.keys);
   if ('waitsFor' in instances) {
-    context.drain.start(
-      { is: 'failed', because: `${step.id} needs outputs of ${instances.waitsFor.join(', ')}, which did not end` },
-      step.id,
-    );
+    const why = instances.fails ?? `it needs outputs of ${instances.waitsFor.join(', ')}, which did not end`;
+    context.drain.start({ is: 'failed', because: `the keys of ${step.id} are not known: ${why}` }, step.id);
     return undefined;
   }
   if (step.forEach !== undefined && !parent?.keys)

@@ -9,7 +9,8 @@ import type { RunContext } from '../steps/run-context.ts';
 import { unblock } from '../steps/converge.ts';
 import { type DriveRequest, phasesUntil } from './drive.ts';
 import { baseOf, instancesOf, leftOutBecause, type Instance } from '../planning/environment.ts';
-import { actionOf, isProtection } from '../planning/look.ts';
+import { losesData } from '../planning/foreseen.ts';
+import { actionOf, EXPRESSION_FAILS, isProtection } from '../planning/look.ts';
 import { mayProtect, missingPermissions } from '../planning/preflight.ts';
 import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
@@ -103,7 +104,7 @@ export async function protect(steps: readonly PlannedStep[], plan: Plan, context
 
 /**
  * Asks about each blocked step now, before anything is stopped for a run that might not finish. Behind one block there may be another.
- * Only a whole plan, which `planAgain` makes, tells whether an earlier step will remove that one. False: the run drains.
+ * Only a whole plan, which `planAgain` makes, tells whether an earlier step will remove that one, or makes this step lose data. False: the run drains.
  */
 export async function clearBlocked(
   steps: readonly PlannedStep[],
@@ -118,19 +119,32 @@ export async function clearBlocked(
       level: 'warning',
       data: { because: `${NOT_PROTECTED} ${leftText(left)}` },
     });
-  const stays = async ({ id, because, lasting }: PlannedStep): Promise<boolean> =>
-    lasting === true ||
-    steps.some((one) => one.id === id && one.because === because) ||
-    stepsOf(await planAgain()).find((one) => one.id === id)?.effect !== 'unknown';
+  const inTurn = async (alone: PlannedStep): Promise<PlannedStep> => {
+    const shown = steps.find(({ id }) => id === alone.id);
+    // a step alone is looked at without its condition and its keys
+    if (shown?.because.startsWith(EXPRESSION_FAILS)) return shown;
+    const whole = async () => stepsOf(await planAgain()).find(({ id }) => id === alone.id) ?? alone;
+    // a plan counts the changes of a step that is left out too
+    if (alone.effect !== 'blocked') return shown && losesData(shown) && !leavesOut(context) ? whole() : alone;
+    if (alone.lasting === true || alone.because === shown?.because) return alone;
+    const later = await whole();
+    return later.effect === 'unknown' ? later : alone;
+  };
   for (const instance of steps.flatMap((step) => instanceOf(step.id, context)))
-    if (!(await unblock(instance, context, stays))) return false;
+    if (!(await unblock(instance, context, inTurn))) return false;
   return true;
+}
+
+function leavesOut({ skip, recorder }: Pick<RunContext, 'skip' | 'recorder'>): boolean {
+  return Object.keys(skip).length > 0 || Object.values(recorder.state.steps).some(({ end }) => end === 'skipped');
 }
 
 function instanceOf(id: string, context: Pick<RunContext, 'environment' | 'planning' | 'runbook'>): Instance[] {
   const step = context.runbook.phases.flatMap((phase) => [...phase.steps]).find((one) => one.id === baseOf(id));
   const found = step && instancesOf(step, context.environment(), context.planning.expressions);
-  return found === undefined || 'waitsFor' in found ? [] : found.filter((one) => one.id === id);
+  if (!step || !found) return [];
+  if ('waitsFor' in found) return found.fails === undefined ? [] : [{ id, step }];
+  return found.filter((one) => one.id === id);
 }
 
 /** Permissions are missing: protects what it may, after a yes to just that, and rests. */

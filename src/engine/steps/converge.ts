@@ -16,7 +16,7 @@ import { doneChangesOf, verdictOn } from './verdict.ts';
 import { sameEffect } from '../planning/cover.ts';
 import type { Instance } from '../planning/environment.ts';
 import { performItems } from '../performing/execute.ts';
-import { foreseenStep, harmlessOf, hasUnknown } from '../planning/foreseen.ts';
+import { foreseenStep, harmlessOf, hasUnknown, readyIn } from '../planning/foreseen.ts';
 import { watchForAnswers } from './late-answers.ts';
 import { passGate } from './pass-gate.ts';
 import { actionOf, isProtecting, lookAt, plannedStepOf, type Look } from '../planning/look.ts';
@@ -54,20 +54,21 @@ async function oneTurn(loop: StepLoop): Promise<Turn> {
 }
 
 /**
- * Asks about what blocks a step, until nothing does; performs nothing. The steps before it have not run yet, and may remove a block:
- * `stays` says whether they will not. False: the run drains.
+ * Asks about what blocks a step, until nothing does; performs nothing. The steps before it have not run yet, and may remove a block, or
+ * bring one about. `inTurn` gives the step as it is after them. False: the run drains.
  */
 export async function unblock(
   instance: Instance,
   context: RunContext,
-  stays: (planned: PlannedStep) => Promise<boolean>,
+  inTurn: (alone: PlannedStep) => Promise<PlannedStep>,
 ): Promise<boolean> {
   const loop = new StepLoop(instance, context);
   for (;;) {
-    const planned = await planOnce(loop);
-    if (planned === 'stopped') return false;
-    if (!planned.protects) assertBudget(planned, context);
-    if (planned.effect !== 'blocked' || !(await stays(planned))) return true;
+    const alone = await planOnce(loop);
+    if (alone === 'stopped') return false;
+    if (!alone.protects) assertBudget(alone, context);
+    const planned = await inTurn(alone);
+    if (planned.effect !== 'blocked') return true;
     const turn = await turnOf(planned, loop);
     if (turn !== 'again') return turn !== 'stopped';
   }
@@ -248,8 +249,7 @@ async function perform(
  * not keep it. It is read before the write, since only then the object names the other writer.
  */
 async function changedBackText(items: readonly Item[], loop: StepLoop): Promise<string | undefined> {
-  const ready = items.flatMap(({ changes, ready }) => changes.slice(0, ready));
-  const first = ready.find((one) => loop.hasWritten(one));
+  const first = readyIn(items).find((one) => loop.hasWritten(one));
   if (!first) return undefined;
   const who = await otherWriterOf(first, loop.context.planning.world);
   const why = who === undefined ? 'somebody changes it back, or the API does not keep it' : `changed back by ${who}`;

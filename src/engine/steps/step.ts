@@ -78,7 +78,9 @@ function whenOf(
     instance.each ? { ...env, each: instance.each } : env,
   );
   if ('value' in found) return found.value === true;
-  const because = `the condition of ${instance.step.title} reads ${found.waitsFor.join(', ')}, which gave nothing`;
+  const why =
+    found.fails === undefined ? `reads ${found.waitsFor.join(', ')}, which gave nothing` : `fails: ${found.fails}`;
+  const because = `the condition of ${instance.step.title} ${why}`;
   context.drain.start({ is: 'failed', because }, instance.id);
   return undefined;
 }
