@@ -9,7 +9,7 @@ import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { snapshotsLine } from '../next.ts';
 import type { Chosen } from './choose-backup.ts';
-import { type BackupSnapshots, takenBy } from './copied-disks.ts';
+import { type BackupSnapshots, restorableAmong } from './copied-disks.ts';
 import { foreignAmong, type ForeignBackups, foreignDoubts } from './other-clusters.ts';
 import type { BackupFacts } from './survey.ts';
 import { type Untagged, untaggedSources } from './untagged-sources.ts';
@@ -18,7 +18,7 @@ import { type Untagged, untaggedSources } from './untagged-sources.ts';
 export interface Better {
   /** Without a PersistentVolume, or under the claim of somebody else. */
   readonly disks: readonly Stray[];
-  /** Of old disks, and not by a backup that this Velero knows. */
+  /** Of old disks, and not by a backup that this Velero can restore. */
   readonly snapshots: readonly CloudSnapshot[];
   /** Backups that have the data of another cluster. */
   readonly foreign: ForeignBackups;
@@ -50,7 +50,7 @@ export async function betterData(
     untaggedSources({ namespace, pvs, backups, taken }, world.cloud),
   ]);
   const all = owned.flatMap(({ snapshot, owner }) => (owner.is === 'other' ? [] : snapshot));
-  const ofBackups = new Set(takenBy(backups, all));
+  const ofBackups = restorableAmong(backups, all);
   return {
     untagged,
     foreign: foreignAmong(backups, owned),

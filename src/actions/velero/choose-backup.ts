@@ -3,6 +3,7 @@ import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
 import { veleroLabel } from '../../model/velero-label.ts';
+import { mindOf } from '../minds.ts';
 import { addStepLine, snapshotsOf } from '../next.ts';
 import { holdsKind } from './backup-scope.ts';
 import { backupTable } from './backup-table.ts';
@@ -123,7 +124,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
       ...(gone.length > 0 ? gone : noCopySeen(backup, earlier, wanted)),
       ...replacedIn(backup, earlier, wanted),
     ],
-    warning: missingSnapshotsText(backup, wanted),
+    warning: mindOf(missingSnapshotsText(backup, wanted), newerText(backup, all.filter(hasData), wanted)).mind,
     evidence,
   };
 }
@@ -197,6 +198,17 @@ function ofAnotherSchedule(chosen: BackupFacts, all: readonly BackupFacts[], wan
       next: [`see what it holds: velero backup describe ${name} --details`, `to take that one: --backup ${name}`],
     },
   ];
+}
+
+/** A backup that is only hours newer stops nothing: Schedules overlap all the time. But nobody may call its data lost without a word of it. */
+function newerText(chosen: BackupFacts, all: readonly BackupFacts[], wanted: Wanted): string | undefined {
+  const [newer] = all
+    .filter((one) => ['Completed', 'PartiallyFailed'].includes(one.phase) && concerns(one, wanted.namespace))
+    .filter(({ isFound }) => !isFound || chosen.isFound)
+    .filter(({ startedAt = '' }) => startedAt > (chosen.startedAt ?? '') && !isAfter(startedAt, wanted))
+    .toSorted((a, b) => (b.startedAt ?? '').localeCompare(a.startedAt ?? ''));
+  if (!newer || wanted.backup !== undefined) return undefined;
+  return `Backup ${newer.name} (${newer.phase}, begun at ${newer.startedAt ?? ''}) is newer than ${chosen.name}, and may have later data. --backup ${newer.name} takes it, before the restore has begun`;
 }
 
 /** The newest one before the incident start, if it is more than a day newer than the chosen one. None where a person has named that. */

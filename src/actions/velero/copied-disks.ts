@@ -29,6 +29,24 @@ export function takenBy(backups: readonly BackupFacts[], snapshots: readonly Clo
   return [...byClaim.values()].flatMap((all) => all.filter((one, at) => at === 0 || isDuring(one, backups)));
 }
 
+/** The same for backups that Velero can restore. One that has failed, or hangs, may have left good snapshots, and nothing else leads to these. */
+export function restorableAmong(
+  backups: readonly BackupFacts[],
+  snapshots: readonly CloudSnapshot[],
+): Set<CloudSnapshot> {
+  return new Set(
+    takenBy(
+      backups.filter(({ phase }) => phase === 'Completed' || phase === 'PartiallyFailed'),
+      snapshots,
+    ),
+  );
+}
+
+/** A disk that Velero has restored into another namespace keeps the tags of the first claim, and gets a PersistentVolume of another name. */
+function isOfClone({ tags, madeFor }: CloudSnapshot): boolean {
+  return tags['velero.io/pv'] !== madeFor.pv;
+}
+
 function isDuring({ tags, startTime }: CloudSnapshot, backups: readonly BackupFacts[]): boolean {
   const ended = backups.find(({ name }) => name === tags[BACKUP_TAG])?.endedAt;
   return !(Date.parse(startTime) > Date.parse(ended ?? ''));
@@ -48,7 +66,8 @@ export async function copiedDisks(
   if (names.length === 0) return new Map();
   try {
     const tagged = await cloud.snapshots({ madeFor: { namespace }, tags: { [BACKUP_TAG]: names } });
-    const snapshots = takenBy(backups, tagged);
+    // of two with the tags of one claim, the last one counts
+    const snapshots = takenBy(backups, tagged).toSorted((a, b) => Number(isOfClone(b)) - Number(isOfClone(a)));
     return new Map(
       [...Map.groupBy(snapshots, ({ tags }) => tags[BACKUP_TAG] ?? '')].map(([backup, found]) => [
         backup,

@@ -3,7 +3,7 @@ import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
-import { type BackupSnapshots, takenBy } from './copied-disks.ts';
+import { type BackupSnapshots, restorableAmong } from './copied-disks.ts';
 import { type BackupFacts, concerns } from './survey.ts';
 
 /** What is left of disks that a backup has copied, and that neither tags nor a PersistentVolume tie to the namespace. */
@@ -41,7 +41,7 @@ export async function untaggedSources(
   const ids = [...new Set([...sources.values()].flatMap((some) => [...some]))];
   if (ids.length === 0) return new Map();
   const [disks, all] = await Promise.all([cloud.volumes({ ids }), cloud.snapshots({ from: ids })]);
-  const ofBackups = new Set(takenBy(backups, all));
+  const ofBackups = restorableAmong(backups, all);
   const others = all.filter((one) => one.state === 'completed' && !one.isCopied && !ofBackups.has(one));
   return new Map(
     [...sources].map(([name, own]) => [

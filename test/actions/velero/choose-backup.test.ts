@@ -186,3 +186,15 @@ test.each<[string, number, string[], string[]]>([
   expect(warning.includes(`only ${there} of the 3 snapshots`)).toBe(there < 3);
   expect(guards.map(({ guard }) => guard.name)).toEqual(names);
 });
+
+test.each<[string, Partial<BackupFacts>, boolean]>([
+  ['that a person made', {}, true],
+  ['that ended with errors', { schedule: 'nightly', phase: 'PartiallyFailed' }, true],
+  ['that another cluster made', { isFound: true }, false],
+  ['that was begun after the incident start', { startedAt: '2027-01-01T00:00:00Z' }, false],
+])('a backup %s is some hours newer. It stops nothing', (_what, like, isNamed) => {
+  const all = [backup('old', '01', { schedule: 'nightly' }), backup('new', '11', like)];
+  const { guards, warning = '' } = chooseBackup(all, { namespace: 'shop', schedule: 'nightly', impactAt: IMPACT }, 0);
+  expect(guards).toEqual([]);
+  expect(warning.includes('--backup new')).toBe(isNamed);
+});
