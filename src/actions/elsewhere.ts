@@ -35,7 +35,9 @@ export function otherMarkOf({
   const agent = kind === 'PersistentVolumeClaim' || !Object.hasOwn(AGENTS, name) ? undefined : AGENTS[name];
   if (agent !== undefined) return `${agent} (${namespace}/${name} runs here)`;
   if (labels[RESOURCE_SET] !== undefined) return `ResourceSet ${labels[RESOURCE_SET]} of the Flux Operator`;
-  const [key, what] = Object.entries(OTHERS).find(([one]) => annotations[one] !== undefined) ?? [];
+  // k3s and Rancher write Fleet's annotation on their own objects, with the kind of an owner beside it (rancher/wrangler, pkg/apply)
+  if (annotations['objectset.rio.cattle.io/owner-gvk']?.startsWith('fleet.') === false) return undefined;
+  const [key, what] = Object.entries(OTHERS).find(([one]) => annotations[one]) ?? [];
   return key === undefined ? undefined : `${what ?? ''} ${annotations[key] ?? ''}`;
 }
 

@@ -160,6 +160,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
         syncsLeft(applications),
         strangersLeft(elsewhere).mind,
         operatedAgain(survey.sets?.frozen === undefined ? [] : [survey.sets]),
+        operatedAgain(applications.map(({ name, operator }) => ({ kind: 'Application', name, operator }))),
         fluxLeft(survey, situation),
         setsLeft(survey),
         parentsLeft(survey),

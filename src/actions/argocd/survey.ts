@@ -7,6 +7,7 @@ import { isCascadeFinalizer } from '../../model/cascade.ts';
 import { UNFREEZING } from '../../model/hold-mark.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
+import { operatorOver } from '../applied-again.ts';
 import { type Holders, holdersOf } from '../holding.ts';
 import { judgeOf, type Whose } from './clusters.ts';
 import {
@@ -100,6 +101,8 @@ export interface ApplicationFacts {
   readonly comparedAt?: number;
   /** Name of the ApplicationSet that made it. */
   readonly set?: string;
+  /** The resource of another operator that writes it: `Tenant blue`. */
+  readonly operator?: string | undefined;
   /** The Kustomization or HelmRelease of Flux that deploys it: `Kustomization flux-system/apps`. */
   readonly flux?: string;
   readonly parents: readonly string[];
@@ -332,7 +335,7 @@ function factsOf(
     skipped: annotations[SKIP_RECONCILE] === 'true',
     ...(frozen !== undefined && { frozen, holders: holdersOf(annotations, noteOf(frozen).by, situation) }),
     ...(annotations[UNFREEZING] !== undefined && { unfreezing: annotations[UNFREEZING] }),
-    ...(set !== undefined && { set }),
+    ...(set === undefined ? { operator: operatorOver(object) } : { set }),
     ...(flux !== undefined && { flux }),
     parents: parentsOf({ object, name }, all),
     missingBelow: missingBelow(object, all),

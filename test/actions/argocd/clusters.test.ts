@@ -268,3 +268,11 @@ it('takes a sync away that waits for a controller which does not run', async () 
   expect(await hub.carryOut('freeze', ALL, of('hub', {}, true))).toMatchObject({ effect: 'satisfied' });
   expect(hub.find('shop')['operation']).toBeUndefined();
 });
+
+it('argocd/freeze names the resource of an operator that owns an Application', async () => {
+  const shop = app('shop');
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Tenant', name: 'blue', uid: 'u', controller: true }];
+  const hub = new Hub({ ...shop, metadata: { ...shop.metadata, ownerReferences } });
+  const planned = await hub.carryOut('freeze', ALL, of('hub', {}, true));
+  expect(planned.effect === 'satisfied' && planned.mind).toContain('Application shop belongs to Tenant blue');
+});
