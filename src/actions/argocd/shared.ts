@@ -40,7 +40,7 @@ export function namedElsewhere({ applications, strangers }: ArgoSurvey, situatio
   if (active.length === 0) return undefined;
   const guard: Guard = {
     name: 'shared',
-    object: 'applications',
+    object: 'named',
     evidence: digestOf(strangers.toSorted()),
     overridable: true,
     asks: true,

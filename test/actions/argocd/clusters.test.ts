@@ -141,7 +141,7 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     const planned = await hub.carryOut('freeze', named, of('east'));
     expect(hub.acting).toEqual(['west-root', 'west-shop']);
     expect(planned.because).toContain('stop 2 Applications of 2 other clusters too: west-root, west-shop?');
-    const agreed = of('east', overriding(planned, 'shared:applications'));
+    const agreed = of('east', overriding(planned, 'shared:named'));
     expect(await hub.carryOut('freeze', named, agreed)).toMatchObject({ effect: 'satisfied' });
     expect(hub.acting).toEqual([]);
   });
