@@ -52,9 +52,10 @@ async function missingOn(
   }
 }
 
-function printMissing(roles: readonly Json[], json: boolean, isWhole: boolean): void {
-  const but = isWhole ? '' : ', but for the steps that the warnings name: nobody has asked about these';
-  if (json) process.stdout.write(`${JSON.stringify({ roles }, null, 2)}\n`);
+/** `unchecked` are steps whose rights nobody can tell before a run. */
+function printMissing(roles: readonly Json[], json: boolean, unchecked: readonly string[]): void {
+  const but = unchecked.length === 0 ? '' : `. drctl did not check these steps: ${unchecked.join(', ')}`;
+  if (json) process.stdout.write(`${JSON.stringify({ roles, ...(but !== '' && { unchecked }) }, null, 2)}\n`);
   else if (roles.length === 0) process.stdout.write(`# You may do in Kubernetes all that this runbook needs${but}.\n`);
   else process.stdout.write(roles.map((role) => yamlOf(role)).join('---\n'));
 }
@@ -74,7 +75,7 @@ export async function rbac(flags: RbacFlags): Promise<void> {
   const namespaces = anew.map((one) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: one } }));
   const rolesFor = (user = 'operator') => rolesOf(needs, name, user);
   const roles = rolesFor(flags.user);
-  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json, found.isWhole);
+  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json, found.unplanned);
   const document = { roles: [...namespaces, ...roles], policy: await policyOf(needs.scopes) };
   if (flags.json) process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
   else
@@ -93,7 +94,7 @@ function warnOfHub({ target, missing }: RbacFlags, tools: Toolbox): void {
   );
 }
 
-async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs & { readonly isWhole: boolean }> {
+async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs & { readonly unplanned: readonly string[] }> {
   const loaded = loadRunbook(flags.runbook, tools);
   const { runbook } = loaded;
   const parameters = parametersFor(runbook, givenParameters(flags), parametersFile(flags));
@@ -126,7 +127,7 @@ async function needsOf(flags: RbacFlags, tools: Toolbox): Promise<Needs & { read
   return {
     scopes,
     served,
-    isWhole: unplanned.length === 0,
+    unplanned,
     remade: new Set(remade),
     ...(await findKinds(objects, flags.target, tools)),
   };

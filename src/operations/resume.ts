@@ -124,20 +124,20 @@ function assertNewImpact(run: string, opened: RunOpened, { impactAt }: GivenImpa
       nextSteps: [
         'leave --incident-start out; which volume is right, --choose says',
         `or end this run: drctl abort ${run} --because REASON`,
-        `then type the command again with which you began it, with --incident-start TIME`,
+        `then begin anew. Add each --param that this run had: drctl run ${opened.runbook.name} --target ${opened.target.name} --incident-start TIME`,
       ],
     },
   );
 }
 
 /** A step that was left out stays out, so nothing would take the backup. */
-function assertRestores(run: string, runbook: Runbook, { steps }: RunState, tools: Toolbox): void {
+function assertRestores(run: string, runbook: Runbook, { steps, opened }: RunState, tools: Toolbox): void {
   const restores = backupReaders(runbook, tools);
   if (restores.length === 0 || restores.some((id) => steps[id]?.end !== 'skipped')) return;
   throw new DrctlError('BadChoice', 'user', '--backup comes too late: this run has left its restore out', {
     nextSteps: [
       `end this run: drctl abort ${shortRun(run)} --because REASON`,
-      `then type the command again with which you began it, with --backup NAME`,
+      `then begin anew. Add each --param that this run had: drctl run ${runbook.name} --target ${opened?.target.name ?? ''} --backup NAME`,
     ],
   });
 }

@@ -1,5 +1,7 @@
+import { createReadStream } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, relative, resolve, sep } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { DrctlError, messageOf } from '../model/errors.ts';
 import { MANIFEST_FILE, type SourceFile } from '../ports/read-world.ts';
 
@@ -48,29 +50,34 @@ async function collect(directory: string, root: string, found: string[]): Promis
     // a link to a directory within would give its files twice
     if (entry.isDirectory()) await collect(path, root, found);
     else if (isFile && MANIFEST_FILE.test(entry.name)) found.push(path);
-    else if (isFile && !/(?:^|[\\/])\.|\.md$/.test(relative(root, await realpath(path)))) await assertNoDump(path);
+    else if (isFile && !NO_DUMP.test(relative(root, await realpath(path)))) await assertNoDump(path);
     if (found.length > MAX_FILES) throw tooLarge(root, `it holds more than ${MAX_FILES} manifests`);
   }
   return found;
 }
 
-/** How a file of Kubernetes objects begins, after its comments. A script or a template may hold such objects too, and is none. */
-const OBJECTS = /^(?:#.*\n|[\s{[-])*"?(?:apiVersion|kind|items)"?:/;
+/** Hidden files and folders, pages, and files whose ending says that they are not in use. */
+const NO_DUMP = /(?:^|[\\/])\.|\.(?:md|example|sample|disabled|orig)$|~$/;
+
+/** How a file of Kubernetes objects begins, after comments and warnings of kubectl. A script may hold such objects too, and is none. */
+const OBJECTS = /^(?:(?:#|Warning:)[^\n]*\n|[\s{[-])*"?(?:apiVersion|kind|items)"?:/;
 
 /** A dump of volumes wins over the tags of disks. If it were passed by for its name, a claim could get the wrong disk. */
 async function assertNoDump(path: string): Promise<void> {
-  if ((await stat(path)).size > MAX_FILE) return;
   // a key that only root may read is no reason to stop
-  const bytes = await readFile(path).catch(() => new Uint8Array());
+  const bytes = await buffer(createReadStream(path, { end: MAX_FILE })).catch(() => new Uint8Array());
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
-  if (!OBJECTS.test(text.slice(0, 4096)) || !/\bkind"?: *"?PersistentVolume\b/.test(text) || text.includes('{{'))
-    return;
+  const hasVolumes = /\bkind"?: *"?PersistentVolume\b/.test(text) && text.includes('claimRef');
+  if (!hasVolumes || !OBJECTS.test(text.slice(0, 4096)) || text.includes('{{')) return;
   throw new DrctlError(
     'FilesUnreadable',
     'user',
     `${path} has PersistentVolumes, and drctl reads only files that end with .yaml, .yml or .json`,
     {
-      nextSteps: ['if it is to count, give it such a name. Otherwise move it out of that folder'],
+      nextSteps: [
+        'to use it, rename it to .yaml. Otherwise move it out of that folder',
+        'a run has read no file of that folder yet, so resume it with --accept-definition and --because',
+      ],
     },
   );
 }

@@ -85,10 +85,11 @@ test('a file beyond all measure is refused', async () => {
 
 test.each([
   ['pvs.txt', 'apiVersion: v1\nitems:\n- apiVersion: v1\n  kind: PersistentVolume\n'],
+  ['large', 'Warning: old\r\n# of Monday\r\nkind: PersistentVolume'],
   ['old/pvs', '# of Monday\n---\n{apiVersion: v1, kind: PersistentVolume}'],
   ['pvs.yaml.bak', '{\n  "kind": "PersistentVolume"\n}'],
 ])('a dump of volumes named %s is not passed by', async (name, text) => {
-  write(name, text);
+  write(name, `${text}\nclaimRef: {}\n${'#'.repeat(name === 'large' ? 5e6 : 0)}`);
   await expect(readFiles(dir)).rejects.toThrow(`${name} has PersistentVolumes`);
 });
 
@@ -97,8 +98,9 @@ test.each([
   ['make.sh', 'cat <<END\nkind: PersistentVolume\nEND'],
   ['pv.tpl', 'kind: PersistentVolume\nname: {{ name }}'],
   ['.old/pvs', 'kind: PersistentVolume'],
+  ['pv.yaml.example', 'kind: PersistentVolume'],
 ])('%s is passed by', async (name, text) => {
-  write(name, text);
+  write(name, `${text}\nclaimRef: {}`);
   expect(await namesOf(dir)).toEqual([]);
 });
 

@@ -235,9 +235,10 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   const oldZones = new Map(zonesOf((disk) => !isMadeAfter(disk.createTime, situation.impactAt)));
   const zones = new Map([...oldZones, ...zonesOf((disk) => isRestored(disk, situation))]);
   const objects = seen.objects.filter(({ kind }) => !kind.startsWith('PersistentVolume'));
+  const renewed = new Set(found.map(({ claim }) => claim.name));
   const placed = found.map((one) => ({
     ...one,
-    ...placeFor(one.claim, { objects, classes: seen.classes, nodes, zones, oldZones, volumes }),
+    ...placeFor(one.claim, { objects, classes: seen.classes, nodes, zones, oldZones, renewed, volumes }),
   }));
   const guessed = guessText(placed.flatMap(({ claim, isGuess }) => (isGuess ? claim.name : [])));
   if (!nodes.some(({ usable, zone }) => usable && zone !== undefined))

@@ -15,6 +15,8 @@ export interface Placing {
   readonly zones: ReadonlyMap<string, string>;
   /** The same, only for disks from before the incident. New ones must not move the others while a step makes them. */
   readonly oldZones: ReadonlyMap<string, string>;
+  /** The claims that get a new disk in this step. */
+  readonly renewed: ReadonlySet<string>;
   /** Of the namespace. One whose disk is gone, or is new and empty, still tells where the scheduler has put its pod. */
   readonly volumes: readonly Pick<PvFacts, 'claim' | 'zone' | 'createdAt'>[];
 }
@@ -69,10 +71,10 @@ export function placeFor({ name: claim, storageClass }: ExpectedClaim, placing: 
   const [pod] = pods;
   const isOwn = (name: string): boolean => name === claim || pods.some((one) => one.isOwn(name));
   const usable = nodes.filter(({ usable, zone }) => usable && zone !== undefined);
-  // a copy of a disk in a zone without nodes is made to leave that zone, and the other disks of its pod have to follow
-  const isLeft = (zone: string): boolean =>
-    zone === placing.oldZones.get(claim) && !usable.some((one) => one.zone === zone);
-  const beside = [...zones].find(([name, zone]) => name !== claim && isOwn(name) && !isLeft(zone))?.[1];
+  // a disk in a zone without nodes is copied to leave that zone
+  const isLeaving = (name: string, zone: string): boolean =>
+    placing.renewed.has(name) && !usable.some((one) => one.zone === zone);
+  const beside = [...zones].find(([name, zone]) => name !== claim && isOwn(name) && !isLeaving(name, zone))?.[1];
   if (beside !== undefined) return { zone: beside, isGuess: false };
   const selected = usable.filter(({ labels = {} }) => pods.every(({ spec }) => mayRunOn(spec, labels)));
   const tolerated = selected.filter(({ taints }) => pods.every(({ spec }) => untolerated(spec, taints) === undefined));

@@ -150,15 +150,15 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       ],
       lasting: true,
     };
-  if (seen.isOff && given.stage === 'ready')
-    return {
-      effect: 'blocked',
-      because: `StatefulSet ${given.namespace}/${given.statefulSet} has 0 replicas, so no member will start`,
-      next: [
-        `once each member has its own volume, start them: kubectl -n ${given.namespace} scale statefulset/${given.statefulSet} --replicas=${given.members}`,
-      ],
-    };
+  if (seen.isOff && given.stage === 'ready') return waitForStart(given);
   return 'facts' in seen ? planVolumes(given, seen.facts, situation) : planReady(given, seen.states);
+}
+
+/** A wait and no block: an earlier step, or a person, may still start the members. */
+function waitForStart({ namespace, statefulSet, members }: Input): Planned {
+  const key = `StatefulSet ${namespace}/${statefulSet}`;
+  const because = `${key} has 0 replicas. Once each member has its own volume, start them: kubectl -n ${namespace} scale statefulset/${statefulSet} --replicas=${members}`;
+  return { effect: 'changes', items: [waitFor(key, because)], because: `${key} has 0 replicas` };
 }
 
 function planVolumes(given: Input, facts: Facts, situation: Situation): Planned {

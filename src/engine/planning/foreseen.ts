@@ -168,7 +168,7 @@ export async function heldBackIn(
     else if (clash)
       refused.set(
         change,
-        `${labelOf(change.object)} waits for another step: together they may delete ${labelOf(clash.object)}`,
+        `another step writes at the same time, and the two together may delete ${labelOf(clash.object)}`,
       );
     else if (first && !isShown(change, now))
       refused.set(change, `${labelOf(change.object)} has consequences by now that were not approved: ${first.through}`);

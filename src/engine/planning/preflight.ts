@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -46,7 +47,7 @@ export async function missingPermissions(
   return found.filter((one) => one !== undefined);
 }
 
-/** The API does not serve the kind yet, and the plan makes a definition in its group. Nobody can review a right for it before that. */
+/** The API does not serve the kind yet, and the plan makes its definition. If the right for it is missing, that stops its step later. */
 async function isToBeDefined(
   { every: [first] }: Group,
   phases: readonly PlannedPhase[],
@@ -54,10 +55,11 @@ async function isToBeDefined(
 ): Promise<boolean> {
   if (first.endpoint === 'aws') return false;
   const { apiVersion, kind } = first.access;
-  const isDefinition = ({ object }: Change): boolean =>
+  const isDefinition = ({ object, after }: Change): boolean =>
     object.kind === 'CustomResourceDefinition' &&
     object.endpoint === first.endpoint &&
-    object.name.replace(/^[^.]*\./, '') === groupOf(apiVersion);
+    object.name.replace(/^[^.]*\./, '') === groupOf(apiVersion) &&
+    (textAt(after, 'spec', 'names', 'kind') ?? kind) === kind;
   if (!stepsOf({ phases }).some((step) => [...changesOf(step), ...(step.foreseen ?? [])].some(isDefinition)))
     return false;
   return world

@@ -164,10 +164,11 @@ it.each([
 });
 
 it.each([
-  ['leaves it, if its own old disk is there too', { data: 'dead', logs: 'dead' }, {}, 'a'],
-  ['follows the other one, once that has left', { data: 'dead', logs: 'dead' }, { logs: 'b' }, 'b'],
-  ['goes there, if only the other disk is left: a node may still start', { logs: 'dead' }, {}, 'dead'],
-])('the other disk of a pod is in a zone without nodes. A new disk %s', (_, old, made, zone) => {
+  ['leaves it, if the other one is copied too', { data: 'dead', logs: 'dead' }, {}, ['logs'], 'a'],
+  ['leaves it also where its own old disk is gone', { logs: 'dead' }, {}, ['logs'], 'a'],
+  ['follows the other one, once that has left', { data: 'dead', logs: 'dead' }, { logs: 'b' }, [], 'b'],
+  ['goes there, if the other one stays: a node may still start', { data: 'dead', logs: 'dead' }, {}, [], 'dead'],
+])('the other disk of a pod is in a zone without nodes. A new disk %s', (_, old, made, copied, zone) => {
   const volumes = ['data', 'logs'].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
   const place = placeFor(
     { namespace: 'shop', name: 'data' },
@@ -176,6 +177,7 @@ it.each([
       nodes: ['a', 'b'].map((one) => nodeFactsOf(nodeObject(one, one))),
       classes: [],
       volumes: [],
+      renewed: new Set(['data', ...copied]),
       oldZones: new Map(Object.entries(old)),
       zones: new Map(Object.entries({ ...old, ...made })),
     },

@@ -281,11 +281,11 @@ it.each([
 });
 
 it.each([
-  [[], 'blocked'],
-  [[{ apiVersion: 'etcd.example/v1', kind: 'Cluster', name: 'etcd', uid: 'u' }], 'changes'],
+  [[], true],
+  [[{ apiVersion: 'etcd.example/v1', kind: 'Cluster', name: 'etcd', uid: 'u' }], false],
 ])(
-  'quorum/check does not wait for a set without replicas, unless it has an owner: %j',
-  async (ownerReferences, effect) => {
+  'quorum/check says how to start a set without replicas, unless it has an owner: %j',
+  async (ownerReferences, isTold) => {
     const metadata = { namespace: 'shop', name: 'etcd', ownerReferences };
     const objects = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 0 } }];
     const input = {
@@ -298,7 +298,6 @@ it.each([
     };
     const http = () => Promise.reject(new DrctlError('CannotSee', 'target', 'refused'));
     const planned = await planIn(quorumCheck, input, { objects, http });
-    expect(planned.effect).toBe(effect);
-    if (planned.effect === 'blocked') expect(planned.next.join('')).toContain('scale statefulset/etcd --replicas=3');
+    expect(itemsOf(planned)[0]?.because?.includes('scale statefulset/etcd --replicas=3')).toBe(isTold);
   },
 );
