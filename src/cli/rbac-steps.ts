@@ -1,5 +1,11 @@
 import { expressionsOf } from '../engine/planning/cel.ts';
-import { type Environment, type Expressions, type Instance, instancesOf } from '../engine/planning/environment.ts';
+import {
+  conditionOf,
+  type Environment,
+  type Expressions,
+  type Instance,
+  instancesOf,
+} from '../engine/planning/environment.ts';
 import { checkedThrough } from '../engine/planning/proxy-reads.ts';
 import { textAt } from '../inventory/fields.ts';
 import type { Action } from '../model/action.ts';
@@ -39,7 +45,7 @@ export function stepsAhead(
         const rendered = expressions.render(step.with, scoped);
         if (action && 'value' in rendered && action.input.safeParse(rendered.value).success)
           inputs.set(JSON.stringify([id, rendered.value]), { id, action, input: rendered.value });
-        else if (mayRun(step, scoped, expressions)) unplanned.add(id);
+        else if (mayRun(instance, env, expressions)) unplanned.add(id);
         else continue;
         const objects = checkedObjects(instance, scoped, expressions);
         checks.scopes.push(...checkedThrough(instance, env, { expressions }), ...objects.map(({ scope }) => scope));
@@ -67,9 +73,9 @@ function isSwitchedOff(when: string | undefined, parameters: JsonObject): boolea
   return parameters[/^params\.(\w+)$/.exec(when ?? '')?.[1] ?? ''] === false;
 }
 
-function mayRun({ when }: Step, env: Environment, expressions: Expressions): boolean {
-  const found = when === undefined ? { value: true } : expressions.evaluate(when, env);
-  return !('value' in found) || found.value === true;
+function mayRun(instance: Instance, env: Environment, expressions: Expressions): boolean {
+  const found = conditionOf(instance, env, expressions);
+  return !('value' in found) || found.value;
 }
 
 function checkedObjects({ step }: Instance, env: Environment, expressions: Expressions) {

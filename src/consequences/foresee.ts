@@ -20,34 +20,6 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
  * volume that an earlier one keeps is kept. One that would lose data is never sent, so those after it do not build on it.
  */
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
-  const matters = (change: Change): boolean => !onlyStops(change) && rules.some((rule) => rule.concerns(change));
-  const inTurn = inTurnOf(rules);
-  return async (changes, world, { beside = [], ...options } = {}) => {
-    const found = await inTurn(changes, world, options);
-    const others = beside.length > 0 && changes.some(matters) ? beside.filter(matters) : [];
-    if (others.length === 0) return found;
-    const orders = [
-      [...others, ...changes],
-      [...changes, ...others],
-    ];
-    const together = await Promise.all(orders.map((order) => inTurn(order, world, { cluster: options.cluster })));
-    const known = new Set(
-      [...found.flat(), ...others.flatMap(({ consequences = [] }) => consequences)].map(dangerKeyOf),
-    );
-    const danger = together.flat(2).find((one) => isDanger(one) && !known.has(dangerKeyOf(one)));
-    if (!danger) return found;
-    return changes.map((change, at) => [
-      ...(found[at] ?? []),
-      ...(matters(change) ? [{ ...danger, ifBeside: true as const }] : []),
-    ]);
-  };
-}
-
-function dangerKeyOf({ object, data }: Consequence): string {
-  return `${data} ${labelOf(object)}`;
-}
-
-function inTurnOf(rules: readonly ConsequenceRule[]): Foresight {
   return async (changes, world, { cluster, isAtOnce = false } = {}) => {
     const idle = await idlePrograms(changes, world);
     const concerned = changes.filter((change) => idle.length > 0 || rules.some((rule) => rule.concerns(change)));
@@ -68,7 +40,8 @@ export function consequencesAtOnce(
 ): Foreseen[][] {
   const alone = consequencesIn(view, changes.slice(1), rules, 'tried');
   return consequencesIn(view, changes, rules).map((found, at) => {
-    const isNew = (one: Consequence): boolean => !found.some((other) => dangerKeyOf(other) === dangerKeyOf(one));
+    const isNew = (one: Consequence): boolean =>
+      !found.some(({ object, data }) => data === one.data && labelOf(object) === labelOf(one.object));
     const dangers = (alone[at - 1] ?? []).filter((one) => isDanger(one) && isNew(one));
     return [...found, ...dangers.map((one) => ({ ...one, ifAlone: true as const }))];
   });

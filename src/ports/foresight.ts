@@ -5,8 +5,6 @@ import type { ReadWorld } from './read-world.ts';
 export interface Foreseen extends Consequence {
   /** It follows only if the Changes before this one have not landed. Said only of data that is lost or in doubt. */
   readonly ifAlone?: true;
-  /** It follows only together with the Changes `beside`. Said only of data that is lost or in doubt. */
-  readonly ifBeside?: true;
 }
 
 export interface ForesightOptions {
@@ -14,8 +12,6 @@ export interface ForesightOptions {
   readonly cluster?: OwnCluster | undefined;
   /** The Changes are sent side by side, and any of them may fail. So each is also judged without the others. */
   readonly isAtOnce?: boolean;
-  /** Other steps are sending these now. They may land before or after. */
-  readonly beside?: readonly Change[];
 }
 
 /**

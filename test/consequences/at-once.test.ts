@@ -1,10 +1,8 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../src/consequences/cluster-view.ts';
 import { consequencesAtOnce } from '../../src/consequences/foresee.ts';
-import { CONSEQUENCE_RULES, foresightOf } from '../../src/consequences/index.ts';
+import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
 import type { Change } from '../../src/model/change.ts';
-import { stillWorld } from '../inventory/still-world.ts';
-import { application, prune } from './application.ts';
 import { claimed, deleting, follows, make, NOW, patching, scaling } from './objects.ts';
 
 const db = make('apps/v1 StatefulSet shop/db', {
@@ -64,19 +62,4 @@ it('a claim goes with two owners of which each may go by another Change', () => 
     ['Pod shop/p-1-a: none, maybe'],
     ['Pod shop/q-1-a: none, maybe', 'PersistentVolumeClaim shop/x: lost, maybe'],
   ]);
-});
-
-it('a Change is judged together with what another step is sending, whichever of them lands first', async () => {
-  const shop = application({ spec: { syncPolicy: {} } });
-  const world = stillWorld({ objects: [shop, ...claimed('uploads', 'Delete'), tenant] });
-  const [moves, prunes] = [{ source: { path: 'other' } }, { syncPolicy: prune }].map((spec) =>
-    patching(shop, { spec }),
-  );
-  const clashes = async (own = labels, other = labels): Promise<string[]> => {
-    const found = await foresightOf(CONSEQUENCE_RULES)([own], world, { beside: [other] });
-    return found.flat().flatMap((one) => (one.ifBeside ? `${one.object.name}: ${one.data}` : []));
-  };
-  expect(await clashes(moves, prunes)).toEqual(['uploads: lost']);
-  expect(await clashes(prunes, moves)).toEqual(['uploads: lost']);
-  expect(await clashes(moves, labels)).toEqual([]);
 });

@@ -3,16 +3,18 @@ import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
 
 it.each([
-  ['input', { with: { boxes: { later: "${{ {'a': 'on'}.b }}" } } }],
-  ['condition', { when: "{'a': true}.b" }],
-  ['keys', { forEach: "{'a': ['x']}.b" }],
+  ['input', { with: { boxes: { later: "${{ {'a': 'on'}.b }}" } } }, 'no such key: b'],
+  ['condition', { when: "{'a': true}.b" }, 'no such key: b'],
+  ['condition', { when: "{'a': true, 'b': 'yes'}.b" }, 'when needs true or false'],
+  ['keys', { forEach: "{'a': ['x'], 'b': 'shop'}.b" }, 'forEach needs a list or a map'],
+  ['keys', { forEach: "{'a': ['x']}.b" }, 'no such key: b'],
 ])(
   'an expression that fails in the %s of a later step blocks that step, and data is protected first',
-  async (_, later) => {
+  async (_, later, says) => {
     const bench = new Bench(runbookOf({ p: { keep: { uses: 'toy/keep' }, later } }));
     const result = await bench.run({ script: answers({ trouble: 'pause' }) });
     expect(result).toMatchObject({ exit: 'paused', waitingFor: ['later'] });
-    expect(result.because).toContain('no such key: b');
+    expect(result.because).toContain(says);
     expect([...bench.world.boxes.keys()]).toEqual(['keep']);
     expect(await bench.resume({ script: answers({ trouble: 'skip: not today' }) })).toMatchObject({
       exit: 'exceptions',

@@ -167,13 +167,10 @@ describe('two steps that lose data only together', () => {
   it('are not both sent when their phases run side by side', async () => {
     const bench = new Bench(runbookOf({ one: { a: {} }, two: { b: {} } }, { needs: { two: [] } }));
     // the plan does not see it, as where one of them is planned later
-    const foresight: Foresight = (changes, _, { beside } = {}) => {
+    const foresight: Foresight = (changes) => {
       const own = changes.map(({ object }) => object.name);
       const isLost = isPair([...own, ...bench.world.boxes.keys()]) && own.length === 1;
-      const clashes = beside !== undefined && isPair([...own, ...beside.map(({ object }) => object.name)]);
-      return Promise.resolve(
-        changes.map(() => (isLost ? [claim('lost')] : clashes ? [{ ...claim('lost'), ifBeside: true as const }] : [])),
-      );
+      return Promise.resolve(changes.map(() => (isLost ? [claim('lost')] : [])));
     };
     const result = await bench.run({ foresight, script: answers({ trouble: 'pause' }) });
     expect(result.because).toContain('would delete PersistentVolumeClaim shop/data-0 with its data');
@@ -189,4 +186,18 @@ describe('two steps that lose data only together', () => {
     expect(await bench.run({ foresight, script: answers({ trouble: 'pause' }) })).toMatchObject({ waitingFor: ['b'] });
     expect(bench.world.audit).toEqual([]);
   });
+});
+
+it('a plan does not count on a step that is left out, and a skip of another step lifts no block', async () => {
+  const foresight: Foresight = (changes) => {
+    const own = changes.map(({ object }) => object.name);
+    return Promise.resolve(own.map((name) => (name === 'shrink' && !own.includes('keep') ? [claim('lost')] : [])));
+  };
+  const bench = new Bench(runbookOf({ p: { keep: {}, note: {}, stop: {}, shrink: {} } }));
+  const script = answers({ trouble: 'pause' });
+  expect(await bench.run({ foresight, script, skip: { keep: 'no time' } })).toMatchObject({ waitingFor: ['shrink'] });
+  expect(await bench.resume({ foresight, script, skip: { note: 'no need' } })).toMatchObject({
+    waitingFor: ['shrink'],
+  });
+  expect(bench.world.audit).toEqual([]);
 });

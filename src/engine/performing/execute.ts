@@ -15,6 +15,7 @@ import { type HeldBack, heldBackIn, readyIn } from '../planning/foreseen.ts';
 import { kindOf } from '../planning/kind-of.ts';
 import type { IdentityGuard } from '../cluster/identity.ts';
 import type { Recorder } from './recorder.ts';
+import type { Turns } from './turns.ts';
 
 export interface Executor {
   readonly recorder: Recorder;
@@ -33,8 +34,7 @@ export interface Executor {
   readonly draining: AbortSignal;
   readonly identity: IdentityGuard;
   readonly budget: BudgetGuard;
-  /** The batches of all steps, from before their last look until their last answer. Each is judged together with the others. */
-  readonly underWay: Set<readonly Change[]>;
+  readonly turns: Turns;
   /** Resolves when no hold stands broken that this step must wait for. */
   readonly waitWhileHoldBroken: (step: string) => Promise<void>;
   /** Called for each Change of the step that is done. */
@@ -55,24 +55,16 @@ export interface Performed {
 /** More than the target is sent at a time (the world limits that): while some wait for the journal, others are answered. */
 const AT_ONCE = 96;
 
-/** Performs the ready prefix of each item: Changes of one item in order, items side by side. */
-export async function performItems(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
-  const [batch, beside] = [readyIn(items), [...ex.underWay].flat()];
-  ex.underWay.add(batch);
-  try {
-    return await performBatch(step, items, beside, ex);
-  } finally {
-    ex.underWay.delete(batch);
-  }
+/**
+ * Performs the ready prefix of each item: Changes of one item in order, items side by side. It waits for the batches of other steps, unless
+ * it `isUrgent`: it protects, or those wait for its hold.
+ */
+export function performItems(step: string, items: readonly Item[], ex: Executor, isUrgent = false): Promise<Performed> {
+  return ex.turns.take(readyIn(items), isUrgent, () => performBatch(step, items, ex));
 }
 
-async function performBatch(
-  step: string,
-  items: readonly Item[],
-  beside: readonly Change[],
-  ex: Executor,
-): Promise<Performed> {
-  const held = await heldBackIn(items, beside, ex).catch(unlessBlind);
+async function performBatch(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
+  const held = await heldBackIn(items, ex).catch(unlessBlind);
   if (held instanceof Error) return { done: [], moved: [], trouble: held, unknown: [] };
   const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);

@@ -57,6 +57,11 @@ export function instancesOf(
   const evaluated = expressions.evaluate(step.forEach, env);
   if ('waitsFor' in evaluated) return evaluated;
   const entries = entriesOf(evaluated.value);
+  if (!entries)
+    return {
+      waitsFor: [],
+      fails: `forEach needs a list or a map, and ${step.forEach} is ${JSON.stringify(evaluated.value)}`,
+    };
   const wanted = fixed ?? entries.map(([key]) => key);
   return wanted.map((key) => {
     const value = entries.find(([one]) => one === key)?.[1] ?? key;
@@ -65,10 +70,23 @@ export function instancesOf(
 }
 
 /** A list of names is its own keys; a map gives keys and values. */
-function entriesOf(value: Json): [string, Json][] {
+function entriesOf(value: Json): [string, Json][] | undefined {
   if (Array.isArray(value)) return value.map((one: Json) => [typeof one === 'string' ? one : JSON.stringify(one), one]);
   if (typeof value === 'object' && value !== null) return Object.entries(value as JsonObject);
-  return [];
+  return undefined;
+}
+
+/** Whether a step runs. A value other than true or false fails: to take the text "yes" for false would drop a protection. */
+export function conditionOf(
+  { step, each }: Instance,
+  env: Environment,
+  expressions: Expressions,
+): { readonly value: boolean } | NoValue {
+  if (step.when === undefined) return { value: true };
+  const found = expressions.evaluate(step.when, each ? { ...env, each } : env);
+  if ('waitsFor' in found) return found;
+  if (typeof found.value === 'boolean') return { value: found.value };
+  return { waitsFor: [], fails: `when needs true or false, and ${step.when} is ${JSON.stringify(found.value)}` };
 }
 
 /** The same with outputs and answers of the steps that have ended. */

@@ -33,15 +33,16 @@ export async function foreseenStep(step: PlannedStep, how: Foreseeing): Promise<
   return judged;
 }
 
-/** All steps in the order in which they run, so that what an earlier one keeps is kept for a later one. */
+/** All steps in the order in which they run, so that what an earlier one keeps is kept for a later one. One that `isLeftOut` keeps nothing. */
 export async function phasesWithConsequences(
   phases: readonly PlannedPhase[],
   how: Foreseeing,
+  isLeftOut: (step: string) => boolean = () => false,
 ): Promise<PlannedPhase[]> {
-  const steps = phases.flatMap((phase) => [...phase.steps]);
-  const judged = await withConsequences(steps, how).catch((error: unknown) => alone(steps, how, error));
-  const left = [...judged];
-  return phases.map((phase) => ({ ...phase, steps: left.splice(0, phase.steps.length) }));
+  const steps = phases.flatMap((phase) => phase.steps.filter(({ id }) => !isLeftOut(id)));
+  const found = await withConsequences(steps, how).catch((error: unknown) => alone(steps, how, error));
+  const judged = new Map(found.map((step) => [step.id, step]));
+  return phases.map((phase) => ({ ...phase, steps: phase.steps.map((step) => judged.get(step.id) ?? step) }));
 }
 
 /** What cannot be seen blocks the steps that need it, and no other. */
@@ -144,32 +145,21 @@ export function readyIn(items: readonly Item[]): Change[] {
   return items.flatMap((item) => item.changes.slice(0, item.ready));
 }
 
-/** Of the ready Changes of these items, which are about to be sent side by side. `beside` is what other steps are sending now. */
-export async function heldBackIn(
-  items: readonly Item[],
-  beside: readonly Change[],
-  { foresight, world }: Foreseeing,
-): Promise<HeldBack> {
+/** Of the ready Changes of these items, which are about to be sent side by side. */
+export async function heldBackIn(items: readonly Item[], { foresight, world }: Foreseeing): Promise<HeldBack> {
   const changes = readyIn(items);
   const found = await foresight(changes, world, {
     isAtOnce: items.filter(({ ready }) => ready > 0).length > 1,
-    beside,
   });
   const refused = new Map<Change, string>();
   const early = new Set<Change>();
   for (const [index, change] of changes.entries()) {
     const all = found[index] ?? [];
     if (all.some(({ ifAlone }) => ifAlone)) early.add(change);
-    const now = { ...change, consequences: all.filter(({ ifAlone, ifBeside }) => !ifAlone && !ifBeside) };
-    const clash = all.find(({ ifBeside }) => ifBeside);
+    const now = { ...change, consequences: all.filter(({ ifAlone }) => !ifAlone) };
     const [loss] = lossesOf(now);
     const [first] = now.consequences;
     if (loss) refused.set(change, refusalOf(now) ?? '');
-    else if (clash)
-      refused.set(
-        change,
-        `another step writes at the same time, and the two together may delete ${labelOf(clash.object)}`,
-      );
     else if (first && !isShown(change, now))
       refused.set(change, `${labelOf(change.object)} has consequences by now that were not approved: ${first.through}`);
   }

@@ -14,7 +14,14 @@ import {
 import type { Runbook, Step } from '../../model/runbook.ts';
 import type { Identity, Target } from '../../model/target.ts';
 import { isForbidden, isTooSlow } from '../../ports/read-world.ts';
-import { environmentOf, instancesOf, type Environment, type Instance } from './environment.ts';
+import {
+  environmentOf,
+  conditionOf,
+  instancesOf,
+  leftOutBecause,
+  type Environment,
+  type Instance,
+} from './environment.ts';
 import {
   actionOf,
   inputOf,
@@ -42,6 +49,8 @@ export interface PlanRequest {
   readonly last?: LastRun;
   /** In a run: steps that began, so that a hold whose `until` has begun is over. */
   readonly began?: ReadonlySet<string>;
+  /** Steps that a person leaves out, each with the reason. */
+  readonly skip?: Readonly<Record<string, string>>;
 }
 
 /** What a person has done and chosen in it counts, and what was held for it is over, while the world is still as it left it. */
@@ -102,7 +111,8 @@ function asChosen(
 }
 
 async function finish(seen: Assembled, request: PlanRequest, out: PlanContext): Promise<Assembled> {
-  const found = { ...seen, phases: await phasesWithConsequences(seen.phases, out) };
+  const isLeftOut = (id: string): boolean => leftOutBecause(id, request.skip ?? {}) !== undefined;
+  const found = { ...seen, phases: await phasesWithConsequences(seen.phases, out, isLeftOut) };
   const scopes = (step: PlannedStep): readonly Scope[] => {
     const look = found.looks.get(step.id);
     // no earlier step gives a right in the cloud, so this one stays blocked
@@ -179,9 +189,9 @@ export async function lookUnlessSettled(
 ): Promise<Look> {
   const { step } = instance;
   if (step.when !== undefined) {
-    const when = out.expressions.evaluate(step.when, instance.each ? { ...env, each: instance.each } : env);
+    const when = conditionOf(instance, env, out.expressions);
     if ('waitsFor' in when) return { instance, found: withoutValue(when), ...inputOf(instance, env, out) };
-    if (when.value !== true)
+    if (!when.value)
       return { instance, found: { effect: 'satisfied', because: `its condition does not hold (${step.when})` } };
   }
   if (actionOf(out.catalogue, step.uses).kind === 'once' && onceDone.has(instance.id))

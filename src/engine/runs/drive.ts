@@ -36,6 +36,7 @@ import { recoversAny } from '../planning/plan.ts';
 import { verbsOfKinds } from '../planning/preflight.ts';
 import { doubtsAboutData, prove, volumesBeforeIn } from './prove.ts';
 import { Recorder } from '../performing/recorder.ts';
+import { Turns } from '../performing/turns.ts';
 import { stillProtected } from './regressed.ts';
 import { withUnprotected } from './unprotected.ts';
 import { type Told, toldOf } from '../../model/told.ts';
@@ -120,7 +121,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       draining: drain.signal,
       identity,
       budget: new BudgetGuard(request.runbook.budget, () => spentChanges(recorder.state)),
-      underWay: new Set(),
+      turns: new Turns(),
       waitWhileHoldBroken: (step) => holds.waitWhileBroken(step),
       goesOn: (step) => heldUp.goesOn(step),
     },

@@ -124,8 +124,7 @@ export async function clearBlocked(
     // a step alone is looked at without its condition and its keys
     if (shown?.because.startsWith(EXPRESSION_FAILS)) return shown;
     const whole = async () => stepsOf(await planAgain()).find(({ id }) => id === alone.id) ?? alone;
-    // a plan counts the changes of a step that is left out too
-    if (alone.effect !== 'blocked') return shown && losesData(shown) && !leavesOut(context) ? whole() : alone;
+    if (alone.effect !== 'blocked') return shown && losesData(shown) ? whole() : alone;
     if (alone.lasting === true || alone.because === shown?.because) return alone;
     const later = await whole();
     return later.effect === 'unknown' ? later : alone;
@@ -133,10 +132,6 @@ export async function clearBlocked(
   for (const instance of steps.flatMap((step) => instanceOf(step.id, context)))
     if (!(await unblock(instance, context, inTurn))) return false;
   return true;
-}
-
-function leavesOut({ skip, recorder }: Pick<RunContext, 'skip' | 'recorder'>): boolean {
-  return Object.keys(skip).length > 0 || Object.values(recorder.state.steps).some(({ end }) => end === 'skipped');
 }
 
 function instanceOf(id: string, context: Pick<RunContext, 'environment' | 'planning' | 'runbook'>): Instance[] {

@@ -188,7 +188,7 @@ async function sameDefinition(
  */
 async function planAnew(
   identity: Identity,
-  context: Pick<RunContext, 'environment' | 'planning' | 'recorder' | 'runbook'>,
+  context: Pick<RunContext, 'environment' | 'planning' | 'recorder' | 'runbook' | 'skip'>,
   request: ResumeRequest,
 ): Promise<Plan | undefined> {
   const { state } = context.recorder;

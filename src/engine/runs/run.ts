@@ -165,13 +165,15 @@ function unlessInterrupted<T>(drain: Drain, look: () => Promise<T>): Promise<T> 
 
 /** The plan of a run that is open: what it has done and what a person has overridden counts. */
 export function planInRun(
-  { recorder: { state }, environment }: Pick<RunContext, 'environment' | 'recorder'>,
+  { recorder: { state }, environment, skip: given }: Pick<RunContext, 'environment' | 'recorder' | 'skip'>,
   request: RunRequest & { readonly isUrgent?: boolean },
   identity: Identity | undefined,
 ): Promise<Plan> {
   const begun = begunAtAll(state) ? { env: environment(), began: new Set(Object.keys(state.steps)) } : {};
   const done = new Set(Object.values(state.steps).flatMap((step) => (hasEnded(step) ? [step.id] : [])));
-  return planFor({ ...request, ...begun, overridesOf: (step) => overridesIn(state, step) }, identity, done);
+  const skipped = Object.values(state.steps).flatMap(({ id, end }) => (end === 'skipped' ? [[id, ''] as const] : []));
+  const skip = { ...Object.fromEntries(skipped), ...given };
+  return planFor({ ...request, ...begun, skip, overridesOf: (step) => overridesIn(state, step) }, identity, done);
 }
 
 /** The plan of a runbook against the world as it is; also what `drctl plan` prints. With `isUrgent` it is `hurried`. */
@@ -193,6 +195,7 @@ export async function planFor(
     ...(request.last && { last: request.last }),
     ...(request.env && { env: request.env }),
     ...(request.began && { began: request.began }),
+    ...(request.skip && { skip: request.skip }),
   };
   const look = async (onStep?: PlanContext['onStep']): Promise<Plan> => {
     const { overridesOf } = request;

@@ -2,7 +2,7 @@ import { hasEnded } from '../../journal/fold.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import { type Plan, type PlannedStep, stepsOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
-import { baseOf, type Instance, instancesOf, leftOutBecause } from '../planning/environment.ts';
+import { conditionOf, baseOf, type Instance, instancesOf, leftOutBecause } from '../planning/environment.ts';
 import { isProtecting } from '../planning/look.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import type { Ending } from './outcome.ts';
@@ -61,11 +61,10 @@ function openState(
 ): 'begun' | 'waiting' | undefined {
   const { steps } = recorder.state;
   const env = environment();
-  const willRun = ({ id, each }: Instance): boolean => {
-    if (idle.has(id) || leftOutBecause(id, skip) !== undefined) return false;
-    if (step.when === undefined) return true;
-    const found = planning.expressions.evaluate(step.when, each ? { ...env, each } : env);
-    return !('value' in found) || found.value === true;
+  const willRun = (one: Instance): boolean => {
+    if (idle.has(one.id) || leftOutBecause(one.id, skip) !== undefined) return false;
+    const found = conditionOf(one, env, planning.expressions);
+    return !('value' in found) || found.value;
   };
   try {
     const instances = instancesOf(step, env, planning.expressions, steps[step.id]?.keys);

@@ -5,7 +5,7 @@ import { overOf } from './batches.ts';
 import { endStep } from './end-step.ts';
 import type { RunContext } from './run-context.ts';
 import { converge } from './converge.ts';
-import { leftOutBecause, type Instance } from '../planning/environment.ts';
+import { conditionOf, leftOutBecause, type Instance } from '../planning/environment.ts';
 import { askGate } from './pass-gate.ts';
 import { StepLoop } from './step-loop.ts';
 import { askTrouble, type Turn } from './ask-trouble.ts';
@@ -71,15 +71,12 @@ function whenOf(
   instance: Instance,
   context: Pick<RunContext, 'drain' | 'environment' | 'planning'>,
 ): boolean | undefined {
-  if (instance.step.when === undefined) return true;
-  const env = context.environment();
-  const found = context.planning.expressions.evaluate(
-    instance.step.when,
-    instance.each ? { ...env, each: instance.each } : env,
-  );
-  if ('value' in found) return found.value === true;
+  const found = conditionOf(instance, context.environment(), context.planning.expressions);
+  if ('value' in found) return found.value;
   const why =
-    found.fails === undefined ? `reads ${found.waitsFor.join(', ')}, which gave nothing` : `fails: ${found.fails}`;
+    found.fails === undefined
+      ? `reads ${found.waitsFor.join(', ')}, which gave nothing`
+      : `fails: ${found.fails}. To go on without this step, resume with --skip ${instance.id} and --because`;
   const because = `the condition of ${instance.step.title} ${why}`;
   context.drain.start({ is: 'failed', because }, instance.id);
   return undefined;

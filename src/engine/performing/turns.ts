@@ -1,0 +1,23 @@
+import type { Change } from '../../model/change.ts';
+
+/**
+ * Phases run side by side, and two changes may lose data only together: another source of an Application, and auto-sync with prune.
+ * So batches that write to a cluster take turns. Each is judged in the cluster that the earlier ones have left.
+ */
+export class Turns {
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** Runs `work` once all earlier batches have ended. An `isUrgent` one does not wait, though later ones wait for it. */
+  take<T>(changes: readonly Change[], isUrgent: boolean, work: () => Promise<T>): Promise<T> {
+    if (!changes.some(writesToCluster)) return work();
+    const done = isUrgent ? work() : this.#last.then(work);
+    // no result is kept: that of a large batch is megabytes
+    this.#last = Promise.allSettled([this.#last, done]).then(() => undefined);
+    return done;
+  }
+}
+
+/** A command in a pod may run for an hour, and drctl foresees nothing of it. */
+function writesToCluster({ kind, object }: Change): boolean {
+  return (object.endpoint === 'cluster' || object.endpoint === 'argocd') && kind !== 'kube/exec';
+}
