@@ -9,7 +9,7 @@ import { expressionsOf } from '../engine/planning/cel.ts';
 import type { Drain } from '../engine/drain.ts';
 import type { DriveRequest } from '../engine/runs/drive.ts';
 import type { SourceFile } from '../ports/read-world.ts';
-import { environmentOf, instancesOf } from '../engine/planning/environment.ts';
+import { baseOf, environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { actionOf } from '../engine/planning/look.ts';
 import { savedEarlier } from './saved-earlier.ts';
 import { assertRegion } from './region.ts';
@@ -162,8 +162,19 @@ export interface DriveOptions {
   readonly untilPhase?: string;
 }
 
+/** With a mistyped name the step would run. Throws `UnknownStep`. */
+function assertSteps(names: readonly string[], { phases, name: runbook }: Runbook): void {
+  const ids = phases.flatMap(({ steps }) => steps.map(({ id }) => id));
+  const unknown = names.find((name) => !ids.includes(baseOf(name)));
+  if (unknown === undefined) return;
+  throw new DrctlError('UnknownStep', 'user', `--skip ${unknown}: ${runbook} has no such step`, {
+    nextSteps: [`name one of these: ${ids.join(', ')}`],
+  });
+}
+
 /** What the engine is given to drive this session. */
 export async function driveRequestOf(session: Session, options: DriveOptions, tools: Toolbox): Promise<DriveRequest> {
+  assertSteps(Object.keys(options.skip), session.runbook);
   const driver = tools.driver();
   const caller = await session.opened.world.caller();
   return {

@@ -34,6 +34,9 @@ async function layAnother(): Promise<string> {
 
 test('two volumes answer to one claim: the question names the flag, which ends it, and the next resume still knows it', async () => {
   const own = await layAnother();
+  const mistyped = await place.run([...RUN, '--yes', '--skip', 'snapshots', '--because', 'taken by hand']);
+  assertCode(mistyped, 2);
+  expect(mistyped.stdout + mistyped.stderr).toContain('has no such step');
   const ran = await place.run([...RUN, '--yes', '--skip', 'snapshot', '--because', 'taken by hand']);
   assertCode(ran, 4);
   const { run } = documentOf(ran);

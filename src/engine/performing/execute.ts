@@ -57,10 +57,22 @@ const AT_ONCE = 96;
 
 /**
  * Performs the ready prefix of each item: Changes of one item in order, items side by side. It waits for the batches of other steps, unless
- * it `isUrgent`: it protects, or those wait for its hold.
+ * it `isUrgent`: it protects or stops writers, or those wait for its hold.
  */
 export function performItems(step: string, items: readonly Item[], ex: Executor, isUrgent = false): Promise<Performed> {
-  return ex.turns.take(readyIn(items), isUrgent, () => performBatch(step, items, ex));
+  const begun = new AbortController();
+  if (ex.turns.busy.length > 0) void tellOfWait(step, begun.signal, ex);
+  return ex.turns.take(step, readyIn(items), isUrgent, () => {
+    begun.abort();
+    return performBatch(step, items, ex);
+  });
+}
+
+async function tellOfWait(step: string, begun: AbortSignal, { clock, host, turns }: Executor): Promise<void> {
+  await clock.sleep(1_000, begun);
+  if (begun.aborted) return;
+  const because = `waits until the cluster has answered the writes of ${turns.busy.join(', ')}`;
+  host.tell({ code: 'warning', level: 'warning', step, data: { because } });
 }
 
 async function performBatch(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {

@@ -1,3 +1,4 @@
+import { kubeExec } from '../../changes/kube-exec.ts';
 import type { Change } from '../../model/change.ts';
 
 /**
@@ -6,11 +7,22 @@ import type { Change } from '../../model/change.ts';
  */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
+  readonly #sending = new Set<{ readonly step: string }>();
+
+  /** The steps whose batches are being sent now. */
+  get busy(): string[] {
+    return [...this.#sending].map(({ step }) => step);
+  }
 
   /** Runs `work` once all earlier batches have ended. An `isUrgent` one does not wait, though later ones wait for it. */
-  take<T>(changes: readonly Change[], isUrgent: boolean, work: () => Promise<T>): Promise<T> {
+  take<T>(step: string, changes: readonly Change[], isUrgent: boolean, work: () => Promise<T>): Promise<T> {
     if (!changes.some(writesToCluster)) return work();
-    const done = isUrgent ? work() : this.#last.then(work);
+    const send = (): Promise<T> => {
+      const batch = { step };
+      this.#sending.add(batch);
+      return work().finally(() => this.#sending.delete(batch));
+    };
+    const done = isUrgent ? send() : this.#last.then(send);
     // no result is kept: that of a large batch is megabytes
     this.#last = Promise.allSettled([this.#last, done]).then(() => undefined);
     return done;
@@ -19,5 +31,5 @@ export class Turns {
 
 /** A command in a pod may run for an hour, and drctl foresees nothing of it. */
 function writesToCluster({ kind, object }: Change): boolean {
-  return (object.endpoint === 'cluster' || object.endpoint === 'argocd') && kind !== 'kube/exec';
+  return (object.endpoint === 'cluster' || object.endpoint === 'argocd') && kind !== kubeExec.kind;
 }

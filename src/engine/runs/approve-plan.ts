@@ -48,7 +48,7 @@ export async function approvePlan(
 /** `moved`: the plan as it is now, where the one that was reviewed is another. */
 function planQuestion(
   plan: Plan,
-  context: Pick<RunContext, 'target' | 'runbook' | 'recorder'>,
+  context: Pick<RunContext, 'target' | 'runbook' | 'recorder' | 'skip'>,
   moved: Plan | undefined,
   outlook: Outlook,
 ): Ask {
@@ -59,10 +59,17 @@ function planQuestion(
   return {
     kind: 'confirm',
     about: { plan: plan.digest, ...(moved && { now: moved.digest }) },
-    text: `${notYet(outlook)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
+    text: `${notYet(outlook)}${leftOutText(context.skip)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
     card: planCard(plan, context.target.name, differences),
     approves: plan.phases,
   };
+}
+
+function leftOutText(skip: RunContext['skip']): string {
+  const steps = Object.keys(skip);
+  return steps.length === 0
+    ? ''
+    : `LEFT OUT, although the plan shows it: ${steps.join(', ')}. Later steps may need that. `;
 }
 
 function notYet({ blocked: [first, ...more], protection }: Outlook): string {

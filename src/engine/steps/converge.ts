@@ -231,7 +231,8 @@ async function perform(
   if (!(await sureOfCluster(instance, loop.performing, context))) return 'stopped';
   const changedBack = await changedBackText(items, loop);
   const executor = { ...context.executor, draining: restingOf(instance, context) };
-  const result = await performItems(instance.id, items, executor, planned.protects);
+  const isUrgent = planned.protects === true || planned.uses === 'kube/stop';
+  const result = await performItems(instance.id, items, executor, isUrgent);
   loop.lookSoon();
   const repeated = loop.wrote(result.done.filter(({ onlyAsks }) => !onlyAsks)) ? undefined : changedBack;
   if (result.done.length > 0 && repeated === undefined) {
