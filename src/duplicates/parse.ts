@@ -12,11 +12,15 @@ export interface ParsedDocument {
   readonly itemLines: readonly number[];
   /** Something that was read with a guess. */
   readonly doubt?: Unreadable;
+  /** It follows a `...` without a `---`. kubectl and Argo CD cut at `---` only, and read one document of each part. */
+  readonly isPastEnd: boolean;
 }
 
 export interface ParsedText {
   readonly documents: readonly ParsedDocument[];
   readonly unreadable: readonly Unreadable[];
+  /** Documents that kubectl does not read. They are not among `documents`. */
+  readonly pastEnd: readonly ParsedDocument[];
 }
 
 /** Merge keys and aliases of a file that a person wrote; more is an attack on whoever reads it. */
@@ -38,7 +42,8 @@ export function parseText(text: string): ParsedText {
       unreadable.push(failureOf(chunk, error));
     }
   }
-  return { documents, unreadable };
+  const { read = [], pastEnd = [] } = Object.groupBy(documents, (one) => (one.isPastEnd ? 'pastEnd' : 'read'));
+  return { documents: read, unreadable, pastEnd };
 }
 
 /**
@@ -122,11 +127,10 @@ function parseChunk(chunk: Chunk): ParsedDocument[] {
 
 function documentsOf(chunk: Chunk, values: readonly unknown[], starts: readonly DocumentStarts[]): ParsedDocument[] {
   const lineAt = linesFrom(chunk);
-  // kubectl and Argo CD cut at `---` only, and read one document of each part: what follows a `...` is dropped
-  const read = chunk.text.includes('\n---') ? values : values.slice(0, 1);
-  return read.map((value, index) => {
+  const isOnePart = !chunk.text.includes('\n---');
+  return values.map((value, index) => {
     const { start, items } = starts[index] ?? { start: 0, items: [] };
-    return { value, line: lineAt(start), itemLines: items.map(lineAt) };
+    return { value, line: lineAt(start), itemLines: items.map(lineAt), isPastEnd: isOnePart && index > 0 };
   });
 }
 

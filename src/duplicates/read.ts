@@ -11,6 +11,8 @@ const MAX_LIST_DEPTH = 8;
 const TOOL_GROUPS =
   /^(?:skaffold|k3d\.io|install\.istio\.io|(?:.+\.)?(?:config\.k8s\.io|config\.kubernetes\.io|kubeadm\.k8s\.io|kind\.(?:x-k8s|sigs\.k8s)\.io|audit\.k8s\.io))$/;
 
+const PAST_END = 'it follows ... without a ---, so kubectl and Argo CD do not read it';
+
 interface Placed {
   readonly value: unknown;
   readonly line: number;
@@ -26,12 +28,14 @@ export function isTemplate(text: string, line: number): boolean {
 
 /**
  * The objects of one text, `List`s taken apart. Every document ends in one of three places: an object, unreadable, or ignored
- * because it is no Kubernetes object; none is dropped without a word but the empty ones.
+ * because no cluster would get it. Only empty documents are dropped without a word.
  */
 export function readText(text: string): ReadText {
-  const { documents, unreadable } = parseText(text);
+  const { documents, unreadable, pastEnd } = parseText(text);
   const problems: Unreadable[] = [...unreadable];
-  const ignored: Unreadable[] = [];
+  const ignored = pastEnd.flatMap(({ value, line }): Unreadable[] =>
+    value === null ? [] : [{ line, reason: PAST_END }],
+  );
   const objects: ReadObject[] = [];
   const take = (placed: Placed): void => {
     const verdict = judge(placed.value);

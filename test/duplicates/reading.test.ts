@@ -26,6 +26,12 @@ describe('documents of a text', () => {
     expect(objectsOf(`${web}...\n---\n${api}...\n`)).toEqual(['ConfigMap web @1', 'ConfigMap api @10']);
   });
 
+  it('one that follows ... without --- is named as ignored', () => {
+    const { objects, ignored } = readText(`${web}...\n${api}`);
+    expect(objects.map(({ line }) => line)).toEqual([1]);
+    expect(ignored).toEqual([{ line: 9, reason: expect.stringContaining('follows ...') as string }]);
+  });
+
   it('may carry directives', () => {
     expect(objectsOf(`%YAML 1.2\n---\n${web}...\n%YAML 1.2\n---\n${api}`)).toEqual([
       'ConfigMap web @3',
