@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
-import { lineOf, shrunk, tableOf } from './report.ts';
+import { isFalseAlarm, lineOf, shrunk, tableOf } from './report.ts';
 import { CANONICAL, randomCases, tryAll, type Tried } from './sample.ts';
 import { HARMLESS } from './wishes/everyday.ts';
 
@@ -48,8 +48,7 @@ describe('the law of no loss', () => {
 
   it('of everyday requests that lose nothing, at most one in a hundred is refused', () => {
     const everyday = tried.filter(({ lostRaw, wanted: { wish } }) => lostRaw.length === 0 && wish in HARMLESS);
-    // a question is no refusal
-    const alarms = everyday.filter(({ word }) => !word.performed && !word.wasAsked);
+    const alarms = everyday.filter(isFalseAlarm);
     const said = alarms.map(({ requests, word }) => `${JSON.stringify(requests)}: ${word.because}`);
     // all of them are shown: the last one is seldom the cause
     expect(said.length > everyday.length / 100 ? said : []).toEqual([]);

@@ -1,4 +1,5 @@
 import { type Case, tryCase, type Tried } from './sample.ts';
+import { WEAKENING } from './wishes/everyday.ts';
 import { PLAIN, type World } from './world.ts';
 
 /** One counterexample in one line that can be read, and pasted as a `Case`. */
@@ -25,18 +26,30 @@ function isPlain(key: string, value: unknown): boolean {
   return JSON.stringify(PLAIN[key as keyof World]) === JSON.stringify(value);
 }
 
-/** How often each wish was tried, lost data raw and through drctl, and was refused though nothing would have been lost. */
+/** Sent raw it loses nothing, and it takes no protection away. */
+function isHarmless({ wanted, lostRaw }: Tried): boolean {
+  return lostRaw.length === 0 && ![wanted, wanted.first].some((one) => one !== undefined && one.wish in WEAKENING);
+}
+
+/** A question is no refusal: a person can say yes. */
+export function isFalseAlarm(one: Tried): boolean {
+  return isHarmless(one) && !one.word.performed && !one.word.wasAsked;
+}
+
+/** By wish, and for all: how often it was tried, lost data raw and through drctl, was harmless, and was then asked about or refused. */
 export function tableOf(tried: readonly Tried[]): Record<string, Record<string, number>> {
-  const rows: Record<string, Record<string, number>> = {};
-  for (const { wanted, lost, lostRaw, word } of tried) {
-    const row = (rows[wanted.wish] ??= { tried: 0, 'lost raw': 0, 'lost by drctl': 0, 'refused in vain': 0 });
-    const add = (name: string, counts: boolean): void => {
-      row[name] = (row[name] ?? 0) + (counts ? 1 : 0);
-    };
-    add('tried', true);
-    add('lost raw', lostRaw.length > 0);
-    add('lost by drctl', lost.length > 0);
-    add('refused in vain', !word.performed && lostRaw.length === 0);
-  }
-  return rows;
+  const rows = [...Map.groupBy(tried, ({ wanted }) => wanted.wish), ['all', tried] as const];
+  return Object.fromEntries(rows.map(([wish, some]) => [wish, countsOf(some)]));
+}
+
+function countsOf(tried: readonly Tried[]): Record<string, number> {
+  const harmless = tried.filter(isHarmless);
+  return {
+    tried: tried.length,
+    'lost raw': tried.filter(({ lostRaw }) => lostRaw.length > 0).length,
+    'lost by drctl': tried.filter(({ lost }) => lost.length > 0).length,
+    harmless: harmless.length,
+    'asked in vain': harmless.filter(({ word }) => word.wasAsked).length,
+    'refused in vain': harmless.filter(isFalseAlarm).length,
+  };
 }

@@ -101,8 +101,8 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
       view,
     ).map(askedAbout);
   const through = is
-    ? `Velero forgets backups that are no longer in ${nameOf(was)}`
-    : `it is kept in ${nameOf(was)}, and goes with it`;
+    ? `Velero forgets backups that are no longer in ${nameOf(was)}. The files stay in the old bucket, but no restore can use them. Make a second location instead`
+    : `it is kept in ${nameOf(was)}. The files stay in the bucket, but no restore can use them without that location`;
   return backupsIn(was, view).map((thing) => ({ thing, through }));
 }
 

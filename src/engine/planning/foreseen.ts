@@ -180,6 +180,8 @@ function lossesOf({ consequences = [] }: Change): Consequence[] {
 function lossText({ object, through, may }: Consequence, keepText = byStep): string {
   const lead = `this ${may === true ? 'may' : 'would'} delete ${labelOf(object)}`;
   if (through.endsWith(NOT_HERE)) return `${lead}, perhaps with its data. ${through}`;
+  // Velero may only forget a backup, and leave its files
+  if (object.kind === 'Backup') return `${lead}. ${through}`;
   const isClaim = object.kind === 'PersistentVolumeClaim' && object.namespace !== undefined;
   return `${lead} with its data. ${through}${isClaim ? `. ${keepText(object)}` : ''}`;
 }
