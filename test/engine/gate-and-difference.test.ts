@@ -27,3 +27,12 @@ test('a flag that passes the gate approves no difference, also on a resume witho
   expect(await bench.resume({ script: () => undefined })).toMatchObject({ exit: 'paused' });
   expect(bench.world.audit).toEqual([]);
 });
+
+test('nobody is asked about a difference while the step can only wait', async () => {
+  const bench = new Bench(runbookOf({ p: { a: { with: { boxes: { a: 'on' }, blocked: 'x' } } } }));
+  for (const name of ['x', 'brake']) bench.world.set(name, { colour: 'red' });
+  const script = ({ step }: Question) => (step === undefined ? 'yes' : undefined);
+  expect(await bench.run({ override, script })).toMatchObject({ exit: 'paused' });
+  expect(bench.host.asked.at(-1)?.text).toMatch(/still waiting after .*: the brake is on/);
+  expect(bench.world.audit).toEqual([]);
+});

@@ -193,6 +193,7 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   if (!(await passGate(planned, loop))) return 'stopped';
   const first = approvedProtection(planned, loop);
   if (first.length > 0) return perform(first, planned, loop, isStale);
+  if (isStillMoving(planned, loop)) return waitOn(planned, loop);
   const covered = await isCovered(planned, loop);
   if (covered !== 'covered') return covered;
   assertBudget(planned, context);
@@ -200,6 +201,13 @@ async function advance(planned: PlannedStep, loop: StepLoop): Promise<Turn> {
   if (!(await betweenBatches(batch, planned, loop))) return 'stopped';
   if (batch.items.every((item) => item.ready === 0)) return waitOn({ ...planned, items: batch.items }, loop);
   return perform(batch.items, planned, loop, isStale);
+}
+
+/** The step differs from what was approved, and can do nothing yet. What it waits for may change it again, or block it: a question would be too early. */
+function isStillMoving(planned: PlannedStep, { instance, context, regressed }: StepLoop): boolean {
+  if (regressed || planned.items.some(({ ready }) => ready > 0)) return false;
+  const verdict = verdictOn(planned, instance, context);
+  return !verdict.covered && verdict.why === 'moved';
 }
 
 function assertBudget(planned: Pick<PlannedStep, 'items'>, { recorder, runbook }: RunContext): void {

@@ -102,6 +102,8 @@ function planSet(
     };
   const news = seen.some(({ metadata }) => metadata.name === 'visitor') && { news: ['a visitor was here'] };
   const lost = seen.some(({ metadata }) => metadata.name === 'thief') && { lost: 'a day is lost' };
+  if (seen.some(({ metadata }) => metadata.name === 'brake'))
+    return { effect: 'changes', items: items.map((one) => ({ ...one, ready: 0, because: 'the brake is on' })) };
   return items.length === 0
     ? { effect: 'satisfied', because: 'all set', ...news, ...lost }
     : { effect: 'changes', items };
