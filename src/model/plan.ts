@@ -122,3 +122,8 @@ export function isOpen({ effect, looksDone }: Pick<PlannedStep, 'effect' | 'look
 export function changesOf(step: Pick<PlannedStep, 'items'>): Change[] {
   return step.items.flatMap((item) => [...item.changes]);
 }
+
+/** What a person should know of a step before they approve the plan. Behind other steps, only the warning of a block or of a wait for an unknown name still holds. */
+export function warningOf({ effect, mind, next, guards, lasting }: PlannedStep): string | undefined {
+  return effect === 'changes' || (effect === 'unknown' && (next ?? guards ?? lasting) !== undefined) ? mind : undefined;
+}

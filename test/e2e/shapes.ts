@@ -51,6 +51,7 @@ export const runShape = z.looseObject({
   target: z.string(),
   outcome,
   waitingFor: z.array(z.string()),
+  lost: z.array(z.string()),
   leftovers: z.array(z.unknown()),
   steps: z.array(
     z.looseObject({

@@ -1,11 +1,12 @@
 import type { Consequence } from '../../model/change.ts';
 import type { Plan, PlannedStep } from '../../model/plan.ts';
-import { changesOf } from '../../model/plan.ts';
+import { changesOf, warningOf } from '../../model/plan.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { RunResult } from '../../engine/runs/outcome.ts';
 import type { RunState } from '../../journal/fold.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
 import { leftoversOf } from '../../report/leftovers.ts';
+import { lostIn } from '../../report/lost.ts';
 import { Lazily } from './document.ts';
 
 type Kinds = ReadonlyMap<string, ChangeKind>;
@@ -31,11 +32,14 @@ export function planJson(plan: Plan, kinds: Kinds): unknown {
 }
 
 function stepJson(step: PlannedStep, kinds: Kinds): unknown {
+  const note = warningOf(step);
   return {
     id: step.id,
     uses: step.uses,
     effect: step.effect,
     because: step.because,
+    ...(step.lost !== undefined && { lost: step.lost }),
+    ...(note !== undefined && { note }),
     ...(step.next && { next: step.next }),
     changes: new Lazily(changesOf(step), (change) => {
       const kind = kinds.get(change.kind);
@@ -79,6 +83,7 @@ export function stateJson(run: string, state: RunState): Record<string, unknown>
     target: state.opened?.target.name ?? null,
     outcome: state.outcome,
     waitingFor: state.waitingFor,
+    lost: lostIn(state),
     leftovers: leftoversOf(state),
     steps: Object.values(state.steps).map((step) => ({
       id: step.id,
@@ -86,6 +91,7 @@ export function stateJson(run: string, state: RunState): Record<string, unknown>
       startedAt: step.startedAt,
       finishedAt: step.finishedAt ?? null,
       because: step.regressed ?? step.because,
+      ...(step.mind !== undefined && { note: step.mind }),
     })),
     exceptions: state.exceptions,
     ...(state.proof && { proof: state.proof }),

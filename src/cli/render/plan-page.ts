@@ -4,7 +4,7 @@ import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
-import { NOT_ASKED, changesOf, isOpen, stepsOf, type Plan, type PlannedStep } from '../../model/plan.ts';
+import { NOT_ASKED, changesOf, isOpen, stepsOf, warningOf, type Plan, type PlannedStep } from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
 import { labelOfTarget, leaseText, minuteText, placeText } from './words.ts';
@@ -283,12 +283,7 @@ export function questionsIn({ steps }: { readonly steps: readonly PlannedStep[] 
 }
 
 function noteTexts({ lease }: Plan, steps: readonly PlannedStep[]): string[] {
-  const minds = steps.flatMap(({ effect, mind, next, guards, lasting }) =>
-    // behind other steps, only the warning of a block or of a wait for an unknown name still holds
-    (effect === 'changes' || (effect === 'unknown' && (next ?? guards ?? lasting) !== undefined)) && mind !== undefined
-      ? [sentence(mind)]
-      : [],
-  );
+  const minds = steps.flatMap((step) => warningOf(step) ?? []).map(sentence);
   return [...new Set(minds), ...(lease?.is === 'unavailable' ? [`${leaseText(lease)}.`] : [])];
 }
 
