@@ -5,7 +5,7 @@ import { findRedis, startArgoCd } from '../cluster/gitops/argocd.ts';
 import { namespace, soon } from '../cluster/gitops/install.ts';
 import { argocdFolder, veleroFolder } from '../cluster/gitops/programs.ts';
 import { Repository, Stage, whyNot } from '../cluster/gitops/stage.ts';
-import { startVelero } from '../cluster/gitops/velero.ts';
+import { type Backup, backUp, startVelero } from '../cluster/gitops/velero.ts';
 import { applyObjects, type KubeObject } from '../cluster/rights.ts';
 import { deleting, make, patching } from '../consequences/objects.ts';
 import { assertCode } from '../e2e/program.ts';
@@ -43,11 +43,6 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
   const API = '/apis/velero.io/v1/namespaces/velero';
   let stage: Stage;
 
-  interface Backup {
-    readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
-    readonly status?: { readonly phase?: string; readonly validationErrors?: readonly string[] };
-  }
-
   beforeAll(async () => {
     stage = await Stage.open();
     await startVelero(stage.cluster.access, await veleroFolder());
@@ -57,18 +52,7 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
 
   afterAll(() => stage.close());
 
-  async function backUp(name: string, more: Readonly<Record<string, unknown>> = {}): Promise<Backup> {
-    const spec = { includedNamespaces: ['shop'], storageLocation: 'default', ...more };
-    await applyObjects(stage.client, [
-      { apiVersion: 'velero.io/v1', kind: 'Backup', metadata: { name, namespace: 'velero' }, spec },
-    ]);
-    let found: Backup | undefined;
-    await soon(`backup ${name} to end`, async () => {
-      found = await stage.client.expect<Backup>('GET', `${API}/backups/${name}`);
-      return /^(Completed|PartiallyFailed|Failed|FailedValidation)$/.test(found.status?.phase ?? '');
-    });
-    return found ?? { metadata: { name } };
-  }
+  const backUpShop = (name: string, more = {}) => backUp(stage.client, name, { includedNamespaces: ['shop'], ...more });
 
   async function scheduled(): Promise<string[]> {
     const { items } = await stage.client.expect<{ items: Backup[] }>('GET', `${API}/backups`);
@@ -78,15 +62,15 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
   test('a backup goes into a bucket of moto, and a restore by drctl brings the namespace back from it', async () => {
     await applyObjects(stage.client, [ORDER_KIND]);
     await soon('the order to be made', async () => (await stage.client.request('POST', ORDERS, ORDER)).status === 201);
-    expect((await backUp('good')).status).toMatchObject({ phase: 'Completed' });
+    expect((await backUpShop('good')).status).toMatchObject({ phase: 'Completed' });
     await sleep(1100);
     const impact = new Date().toISOString();
     await stage.client.expect('DELETE', '/api/v1/namespaces/shop');
     const gone = async () => (await stage.client.request('GET', '/api/v1/namespaces/shop')).status === 404;
     await soon('the namespace to be gone', gone);
-    expect((await backUp('of-no-namespace')).status).toMatchObject({ phase: 'PartiallyFailed', errors: 1 });
+    expect((await backUpShop('of-no-namespace')).status).toMatchObject({ phase: 'PartiallyFailed', errors: 1 });
     await applyObjects(stage.client, [namespace('shop')]);
-    expect((await backUp('of-an-empty-one')).status).toMatchObject({ phase: 'Completed' });
+    expect((await backUpShop('of-an-empty-one')).status).toMatchObject({ phase: 'Completed' });
 
     const expected = [
       { apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' },
@@ -105,7 +89,7 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
   });
 
   test('a backup that is given an expiration long gone is deleted, as drctl foresees', async () => {
-    await backUp('precious');
+    await backUpShop('precious');
     const status = { expiration: '2020-01-01T00:00:00Z' };
     const change = patching(make('velero.io/v1 Backup velero/precious'), { status });
     expect(await stage.foresee(change)).toEqual(['Backup velero/precious']);
@@ -131,9 +115,9 @@ describe.skipIf(noVelero !== undefined)(`the real Velero${because(noVelero)}`, (
 
   test('a location that drctl made read-only keeps a backup that has run out, and takes none', async () => {
     // long enough for drctl to start on a busy machine
-    await backUp('short', { ttl: '25s' });
+    await backUpShop('short', { ttl: '25s' });
     assertCode(await stage.act('velero/location', { state: 'read-only' }), 0);
-    expect(await backUp('refused')).toMatchObject({
+    expect(await backUpShop('refused')).toMatchObject({
       status: {
         phase: 'FailedValidation',
         validationErrors: [

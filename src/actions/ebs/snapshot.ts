@@ -180,7 +180,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       effect: 'changes',
       items: missing.map((one) => itemOf(one, seen, situation)),
       ...(lost + doubts !== '' && {
-        because: `${missing.length} volumes have no snapshot of this step${lost && `; ${lost}`}${doubts}`,
+        because: `this step has no snapshot of ${counted(missing.length, 'volume')}${lost && `; ${lost}`}${doubts}`,
       }),
       evidence,
     };

@@ -24,8 +24,7 @@ export function alreadyThere(
         'then name the backup: --backup NAME',
       ],
     };
-  if (inTheWay.length === 0)
-    return { effect: 'satisfied', because: `all ${given.expect.length} expected objects are there` };
+  if (inTheWay.length === 0) return { effect: 'satisfied', because: 'each expected object is there' };
   const dead = deadVolumeLines(given.namespace, claims);
   if (dead.length > 0)
     return {

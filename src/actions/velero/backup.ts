@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { createObject } from '../../changes/index.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import type { Json } from '../../model/json.ts';
@@ -255,7 +256,7 @@ function failureOf(name: string, phase: string, backup: KubeObject): string {
   );
   const errors = numberAt(backup, 'status', 'errors') ?? 0;
   const said = why.length > 0 ? `: ${why.join('; ')}` : '';
-  return `backup ${name} ended ${phase}${said}, ${errors} errors`;
+  return `backup ${name} ended ${phase}${said}, ${counted(errors, 'error')}`;
 }
 
 /** Snapshots are counted apart for CSI; a count of zero is left out by Velero. */

@@ -1,4 +1,5 @@
 import type { CopiedFiles } from '../../inventory/file-backups.ts';
+import { counted } from '../../model/counted.ts';
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Evidence } from '../../model/question.ts';
@@ -183,7 +184,7 @@ function newerOne(chosen: BackupFacts, partial: readonly BackupFacts[], wanted: 
   return [
     {
       guard: guardOf('newer-backup', chosen.name, name, true),
-      because: `backup ${chosen.name} is of ${chosen.startedAt ?? ''}. A newer one, ${name} of ${startedAt}, ended PartiallyFailed, with ${errors} errors, and may still have what is wanted`,
+      because: `backup ${chosen.name} is of ${chosen.startedAt ?? ''}. A newer one, ${name} of ${startedAt}, ended PartiallyFailed, with ${counted(errors, 'error')}, and may still have what is wanted`,
       next: [`see what it lacks: velero backup describe ${name} --details`, `to take that one: --backup ${name}`],
     },
   ];
@@ -297,7 +298,7 @@ function doubtsOf(
   if (phase === 'PartiallyFailed')
     doubts.push({
       guard: guardOf('partial', name, errors, true),
-      because: `backup ${name} ended PartiallyFailed, with ${errors} errors, and no complete backup can be used`,
+      because: `backup ${name} ended PartiallyFailed, with ${counted(errors, 'error')}, and no complete backup can be used`,
       next: [describe],
     });
   if (earlier?.items !== undefined && items < earlier.items * MARKEDLY)

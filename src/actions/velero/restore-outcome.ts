@@ -1,4 +1,5 @@
 import { numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { counted } from '../../model/counted.ts';
 import type { Planned } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
@@ -6,10 +7,9 @@ import { deadVolumeLines } from './already-there.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
 interface Looked {
-  /** What had to be there afterwards, and what of it is not. */
-  readonly expect: readonly object[];
+  /** What had to be there afterwards, and is not. */
   readonly missing: readonly string[];
-  /** What of it is there, and no restore has made. */
+  /** What had to be there, and is, though no restore has made it. */
   readonly others: readonly string[];
   readonly claims: readonly RestoredClaim[];
   readonly namespace: string;
@@ -28,7 +28,7 @@ const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidati
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
 export function outcomeOf(
   restore: KubeObject,
-  { missing, others, claims, expect, namespace, veleroNamespace, now, busy }: Looked,
+  { missing, others, claims, namespace, veleroNamespace, now, busy }: Looked,
 ): Planned {
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
@@ -60,7 +60,7 @@ export function outcomeOf(
   if (lacking.length === 0)
     return {
       effect: 'satisfied',
-      because: `restore ${name} is ${phase}, and all ${expect.length} expected objects are there`,
+      because: `restore ${name} is ${phase}, and each expected object is there`,
       ...mindOf(failedText(restore), ...keptAsTheyWere(claims, others)),
     };
   if (phase === 'Completed') {
@@ -73,7 +73,7 @@ export function outcomeOf(
   const errors = numberAt(restore, 'status', 'errors') ?? 0;
   return {
     effect: 'blocked',
-    because: `restore ${name} ended ${phase}${why.length > 0 ? `: ${why.join('; ')}` : ''}, ${errors} errors; missing: ${lacking.join(', ')}`,
+    because: `restore ${name} ended ${phase}${why.length > 0 ? `: ${why.join('; ')}` : ''}, ${counted(errors, 'error')}; missing: ${lacking.join(', ')}`,
     next: retryLines(name, veleroNamespace),
   };
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
 import { BACKUP_TAG, type CopiedDisks, type SnapshotsLeft } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
@@ -49,7 +50,7 @@ function fewerThanTaken(
   const filter = `Name=tag:${BACKUP_TAG},Values=${name}`;
   return {
     found: [there, snapshots],
-    because: `backup ${name} has taken ${snapshots} snapshots, and EC2 has ${there} of them in this region: somebody may have deleted the others, or they lie elsewhere`,
+    because: `backup ${name} has taken ${counted(snapshots, 'snapshot')}, and EC2 has ${there} of them in this region: somebody may have deleted the others, or they lie elsewhere`,
     next: [
       ...(whole ? [`take one that has all of its own: --backup ${whole.name}`] : []),
       `see which are left: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--filters', filter])}`,
@@ -64,5 +65,5 @@ export function missingSnapshotsText(
 ): string | undefined {
   const there = left?.get(name) ?? snapshots;
   if (volumes !== 'restore-data' || there >= snapshots) return undefined;
-  return `EC2 has only ${there} of the ${snapshots} snapshots of this backup. A claim whose snapshot is gone does not get its data back`;
+  return `EC2 has only ${there} of the ${counted(snapshots, 'snapshot')} of this backup. A claim whose snapshot is gone does not get its data back`;
 }

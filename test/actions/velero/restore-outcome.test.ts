@@ -10,7 +10,6 @@ it.each([
     missing: [],
     others: [],
     claims: [],
-    expect: [],
     namespace: 'shop',
     veleroNamespace: 'velero',
     now: 0,
@@ -21,7 +20,7 @@ it.each([
 });
 
 it('names the Restore behind which its own waits', () => {
-  const none = { missing: [], others: [], claims: [], expect: [], namespace: 'shop', veleroNamespace: 'velero' };
+  const none = { missing: [], others: [], claims: [], namespace: 'shop', veleroNamespace: 'velero' };
   const waiting = velero('Restore', 'r', {});
   const restore = { ...waiting, metadata: { ...waiting.metadata, creationTimestamp: new Date(0).toISOString() } };
   expect(outcomeOf(restore, { ...none, now: 60_000, busy: 'Restore old is in progress' })).toMatchObject({

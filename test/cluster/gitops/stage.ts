@@ -48,8 +48,12 @@ export class Stage {
   }
 
   /** The same, where a question is left that only a person answers; they do. */
-  async actAsPerson(uses: string, input: Readonly<Record<string, unknown>>): Promise<Ended> {
-    const run = await this.#begin(uses, input);
+  async actAsPerson(
+    uses: string,
+    input: Readonly<Record<string, unknown>>,
+    ...more: readonly string[]
+  ): Promise<Ended> {
+    const run = await this.#begin(uses, input, more);
     assertCode(run, 4);
     const status = await this.run(['status', idOf(run), '--json']);
     for (const { id } of z.looseObject({ questions: z.array(z.looseObject({ id: z.string() })) }).parse(status.json())
@@ -58,7 +62,7 @@ export class Stage {
     return this.run(['resume', idOf(run), '--yes', '--json']);
   }
 
-  #begin(uses: string, input: Readonly<Record<string, unknown>>, more: readonly string[] = []): Promise<Ended> {
+  #begin(uses: string, input: Readonly<Record<string, unknown>>, more: readonly string[]): Promise<Ended> {
     const file = join(this.#program.home, `${uses.replace('/', '-')}.yaml`);
     const step = { id: 'step', uses, gate: { confirm: true }, with: input };
     const runbook = {

@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import type { ClusterAccess } from '../access.ts';
 import { readKeys } from '../aws.ts';
-import { clientOf } from '../client.ts';
+import { type Client, clientOf } from '../client.ts';
 import { startProgram } from '../processes.ts';
+import { applyObjects } from '../rights.ts';
 import { announced, install, manifestsIn, namespace, soon } from './install.ts';
 
 const BUCKET = 'backups';
@@ -27,8 +28,14 @@ export async function startVelero(cluster: ClusterAccess, folder: string): Promi
       config: { region: aws.region, s3ForcePathStyle: 'true', s3Url: aws.endpoint, profile: users.admin.awsProfile },
     },
   };
+  const snapshots = {
+    apiVersion: 'velero.io/v1',
+    kind: 'VolumeSnapshotLocation',
+    metadata: { name: 'default', namespace: 'velero' },
+    spec: { provider: 'aws', config: { region: aws.region, profile: users.admin.awsProfile } },
+  };
   // A restore asks for the Deployment: without it each ends PartiallyFailed (`deployments.apps "velero" not found`).
-  const objects = [namespace('velero'), location, announced('Deployment', 'velero', 'velero')];
+  const objects = [namespace('velero'), location, snapshots, announced('Deployment', 'velero', 'velero')];
   await install(client, manifestsIn(join(folder, 'crds')), objects);
   startProgram(directory, {
     name: 'velero',
@@ -47,6 +54,7 @@ export async function startVelero(cluster: ClusterAccess, folder: string): Promi
       AWS_SHARED_CREDENTIALS_FILE: aws.credentialsFile,
       AWS_PROFILE: users.admin.awsProfile,
       AWS_REGION: aws.region,
+      AWS_ENDPOINT_URL_EC2: aws.endpoint,
     },
   });
   const path = '/apis/velero.io/v1/namespaces/velero/backupstoragelocations/default';
@@ -56,6 +64,24 @@ export async function startVelero(cluster: ClusterAccess, folder: string): Promi
   };
   await soon('the storage location to be available', available, { directory, program: 'velero' });
   await client.close();
+}
+
+export interface Backup {
+  readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
+  readonly status?: { readonly phase?: string };
+}
+
+/** Makes a Backup with this spec in the default storage location, and returns it once it has ended. */
+export async function backUp(client: Client, name: string, spec: object): Promise<Backup> {
+  const metadata = { name, namespace: 'velero' };
+  await applyObjects(client, [
+    { apiVersion: 'velero.io/v1', kind: 'Backup', metadata, spec: { storageLocation: 'default', ...spec } },
+  ]);
+  const read = () => client.expect<Backup>('GET', `/apis/velero.io/v1/namespaces/velero/backups/${name}`);
+  await soon(`backup ${name} to end`, async () =>
+    /^(Completed|PartiallyFailed|Failed|FailedValidation)$/.test((await read()).status?.phase ?? ''),
+  );
+  return read();
 }
 
 async function makeBucket({ aws, users }: ClusterAccess): Promise<void> {
