@@ -135,6 +135,17 @@ export function stoppedFor(held: readonly Annotations[], whose: Whose): string {
     : `; stopped for ${names.join(', ')}: go on only if nothing is recovered there any more`;
 }
 
+/**
+ * The namespace of the run, and all of this cluster for which these objects were stopped. One whose run has let go counts too: while others held
+ * the object, nobody looked whether that namespace was recovered.
+ */
+export function namespacesAtStake(held: readonly { readonly annotations: Annotations }[], whose: Whose): string[] {
+  const marks = held.flatMap(({ annotations }) =>
+    ofCluster({ ...holdMarksIn(annotations), ...releasedMarksIn(annotations) }, whose),
+  );
+  return [...new Set([whose.about ?? [], ...marks.map(([, mark]) => mark.for ?? [])].flat())].toSorted();
+}
+
 /** The other namespaces of this cluster for which any of these objects stays stopped. */
 export function protectedBeside(all: readonly { readonly annotations: Annotations }[], whose: Whose): string[] {
   const names = all.flatMap(({ annotations }) => {

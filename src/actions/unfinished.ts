@@ -1,6 +1,6 @@
 import { claimFactsOf } from '../inventory/claim.ts';
 import { isThere, snapshotsOfNamespace } from '../inventory/disks.ts';
-import { LATELY, RECENT } from '../inventory/lately.ts';
+import { LATELY, recentFrom } from '../inventory/lately.ts';
 import { isNewer } from '../inventory/new-volumes.ts';
 import { notedClaimOf, protectorNote } from '../inventory/noted-disks.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
@@ -11,7 +11,7 @@ import type { Guard, Situation } from '../model/action.ts';
 import { counted } from '../model/counted.ts';
 import { digestOf } from '../model/digest.ts';
 import { isDrctlError } from '../model/errors.ts';
-import { HOLD_TAG, isHeldBy } from '../model/owner-tags.ts';
+import { HOLD_TAG, isHeldBy, STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudFilter, CloudVolume } from '../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { notedReplicas } from './members.ts';
@@ -19,7 +19,10 @@ import { notedReplicas } from './members.ts';
 /** What is not ready for an Argo CD that acts by itself, in words, by namespace. */
 export type Unfinished = Readonly<Record<string, readonly string[]>>;
 
-type Asking = Pick<Situation, 'about' | 'impactAt' | 'cluster' | 'target'>;
+interface Asking extends Pick<Situation, 'impactAt' | 'cluster' | 'target'> {
+  /** The namespaces for which the deployers were stopped, as `namespacesAtStake` gives them. They are looked at more closely. */
+  readonly atStake: readonly string[];
+}
 
 const STOPPED = 'is stopped until its turn';
 
@@ -44,10 +47,10 @@ export function tooEarlyFor(
 
 /**
  * Claims of any namespace whose volumes were released lately and wait for them: for what deploys nobody knows where, or makes
- * another deployer again. Claims of disks that this target has protected count too, and all that waits in the namespace of the run.
+ * another deployer again. Claims of disks that this target has protected count too, and all that waits in the namespaces at stake.
  */
 export async function waitingAnywhere(world: ReadWorld, situation: Asking): Promise<string[]> {
-  const { impactAt, about, target } = situation;
+  const { impactAt, atStake, target } = situation;
   const kube = world.kube('cluster');
   const since = impactAt === undefined ? targetTime(world) - LATELY : Date.parse(impactAt);
   const [volumes, bound] = await Promise.all([
@@ -68,7 +71,7 @@ export async function waitingAnywhere(world: ReadWorld, situation: Asking): Prom
     const labels = [claimIn(disk), notedClaimOf(disk)].flatMap((one) => (one ? `${one.namespace}/${one.name}` : []));
     return labels.filter((label) => !standing.has(label)).map(notBack);
   });
-  const own = await unfinishedIn(world, about === undefined ? [] : [about], situation);
+  const own = await unfinishedIn(world, atStake, situation);
   return [...new Set([...waiting, ...bare, ...Object.values(own).flat()])];
 }
 
@@ -109,8 +112,9 @@ export async function unfinishedIn(
       return old.has(pv.name) ? [`claim ${claim} is on another volume, and its own ${pv.name} waits for it`] : [];
     });
     // in a neighbour that still has claims, one that is gone was most likely deleted on purpose
-    const isHit = namespace === situation.about || bound.size === 0;
-    const away = isHit ? await dataAway(namespace, volumes, world, situation) : [];
+    const isAtStake = situation.atStake.includes(namespace);
+    const place = { namespace, isAnyAge: isAtStake && bound.size === 0 };
+    const away = isAtStake || bound.size === 0 ? await dataAway(place, volumes, world, situation) : [];
     const bare = strays.filter(({ pv, claim }) => !pv && claim.namespace === namespace && !bound.has(claim.name));
     waiting.push(...bare.map(({ claim, disk }) => notBack(`${namespace}/${claim.name}`) + othersNote(disk, situation)));
     waiting.push(...away.flatMap((name) => (bound.has(name) ? [] : notBack(`${namespace}/${name}`))));
@@ -128,9 +132,9 @@ function othersNote(disk: CloudVolume, { target }: Asking): string {
   return notedClaimOf(disk) && !isHeldBy(target, disk.tags) ? `, if ${disk.id}${protectorNote(disk)} is its disk` : '';
 }
 
-/** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot of late is left. */
+/** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot is left. An old snapshot counts only with `isAnyAge`. */
 async function dataAway(
-  namespace: string,
+  { namespace, isAnyAge }: { readonly namespace: string; readonly isAnyAge: boolean },
   volumes: readonly PvFacts[],
   world: ReadWorld,
   { impactAt, cluster }: Pick<Situation, 'impactAt' | 'cluster'>,
@@ -145,7 +149,9 @@ async function dataAway(
     ...disks.map(({ volume }) => volume.id),
     ...volumes.map(({ handle }) => ec2VolumeIdOf(handle)),
   ]);
-  const from = (impactAt === undefined ? now : Date.parse(impactAt)) - RECENT;
+  // the snapshots of drctl do not tell when the backups ran
+  const times = snapshots.flatMap(({ snapshot }) => (STEP_TAG in snapshot.tags ? [] : Date.parse(snapshot.startTime)));
+  const from = isAnyAge ? 0 : recentFrom(impactAt === undefined ? now : Date.parse(impactAt), times);
   const left = snapshots.filter(
     ({ snapshot }) => !there.has(snapshot.volumeId) && Date.parse(snapshot.startTime) > from,
   );

@@ -8,6 +8,15 @@ export const LATELY = 7 * 86_400_000;
 /** Disks are copied once a day or more often: of one that was given up before, there is no copy of the last days. */
 export const RECENT = 2 * 86_400_000;
 
+/**
+ * A copy that is newer than this time is of a disk that was still in use at `began`. `copies` are the times of the copies around it: where their job runs
+ * once a week, they tell when it last did. All times are in ms since 1970.
+ */
+export function recentFrom(began: number, copies: readonly number[]): number {
+  const lastJob = copies.reduce((last, time) => (time <= began && time > last ? time : last), 0);
+  return (lastJob > began - LATELY - RECENT ? lastJob : began) - RECENT;
+}
+
 /** The time that a person gives for the beginning is often that at which they noticed: an hour more counts. */
 export function isReleasedSince(
   { phaseSince }: Pick<PvFacts, 'phaseSince'>,

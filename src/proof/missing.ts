@@ -8,7 +8,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { PodFacts } from '../inventory/workloads.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudReader, CloudVolume } from '../ports/disks.ts';
-import { isReleasedSince, LATELY, RECENT } from '../inventory/lately.ts';
+import { isReleasedSince, LATELY, recentFrom } from '../inventory/lately.ts';
 import { movedDisksIn, movedDiskText } from '../inventory/work-disks.ts';
 import type { KubeReader } from '../ports/read-world.ts';
 import { isSince } from './ground.ts';
@@ -192,13 +192,10 @@ async function onlyCopied(
     ...volumes.flatMap(({ claim }) => (claim?.namespace === namespace ? [claim.name] : [])),
   ]);
   const all = await taggedSnapshots(namespace, cloud);
-  // where the job runs once a week, the snapshots of the other claims tell when it last did
-  const began = Date.parse(since);
-  const lastJob = all
-    .filter((one) => named.has(claimIn(one)?.name ?? ''))
-    .map(({ startTime }) => Date.parse(startTime))
-    .reduce((last, time) => (time <= began && time > last ? time : last), 0);
-  const from = (lastJob > began - LATELY - RECENT ? lastJob : began) - RECENT;
+  const from = recentFrom(
+    Date.parse(since),
+    all.map(({ startTime }) => Date.parse(startTime)),
+  );
   // a claim of another name has got the data of these disks back
   const used = new Set(
     disks.flatMap(({ snapshotId, createTime }) => (isSince(createTime, { since }) ? snapshotId : [])),

@@ -1,6 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { textAt } from '../inventory/fields.ts';
-import { RECENT } from '../inventory/lately.ts';
+import { recentFrom } from '../inventory/lately.ts';
 import { claimsOfContents, contentsOf, csiObjects } from '../inventory/volume-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
@@ -20,8 +20,9 @@ export async function snapshotFindings(place: Place, said: FromManifests, kube: 
   const { namespace, since } = place;
   const all = since === undefined ? [] : await csiObjects(namespace, kube);
   if (!all) return [...withoutClaim(place, said, []), unread(namespace)];
-  const isLate = ({ metadata }: KubeObject): boolean =>
-    Date.parse(metadata.creationTimestamp ?? '') > Date.parse(since ?? '') - RECENT;
+  const timeOf = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '');
+  const from = recentFrom(Date.parse(since ?? ''), all.map(timeOf));
+  const isLate = (one: KubeObject): boolean => timeOf(one) > from;
   return [...withoutClaim(place, said, all.filter(isLate)), ...orphans(place, all, isLate)];
 }
 

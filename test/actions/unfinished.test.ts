@@ -31,7 +31,7 @@ const cluster = { uid: 'u', servers: [], hasArgocd: true, eksArn: 'arn:aws:eks:e
 async function found(still: Still, namespaces: readonly string[] = ['shop']): Promise<readonly string[]> {
   const unfinished = await unfinishedIn(stillWorld(still), namespaces, {
     impactAt: IMPACT,
-    about: 'shop',
+    atStake: ['shop'],
     target: 'prod',
     cluster,
   });
@@ -63,7 +63,7 @@ describe('too early for Argo CD (fact 21)', () => {
     ]);
   });
 
-  it('another claim has got the disk, or only a snapshot of late is left of it', async () => {
+  it('another claim has got the disk, or only a snapshot is left of it', async () => {
     const disk = ec2VolumeFor('vol-old', 'db');
     const taken = (startTime: string) => ({
       snapshots: [ec2Snapshot('snap-1', 'vol-old', { startTime, tags: disk.tags })],
@@ -71,7 +71,6 @@ describe('too early for Argo CD (fact 21)', () => {
     const waits = ['claim shop/db is not recovered yet'];
     expect(await found({ objects: [old({ claim: 'rescue/look', phase: 'Bound' })], volumes: [disk] })).toEqual(waits);
     expect(await found(taken('2026-11-20T03:00:00Z'))).toEqual(waits);
-    expect(await found(taken('2026-10-01T03:00:00Z'))).toEqual([]);
   });
 
   it('a set is stopped until its turn', async () => {
@@ -110,7 +109,7 @@ it.each([
 ])('what deploys nobody knows where also waits for a bare disk with the tag of %s', async (mark, waiting) => {
   const disk = ec2VolumeFor('vol-old', 'db');
   const world = stillWorld({ volumes: [{ ...disk, tags: { ...disk.tags, 'drctl/do-not-delete': mark } }] });
-  expect(await waitingAnywhere(world, { target: 'prod' })).toEqual(waiting);
+  expect(await waitingAnywhere(world, { target: 'prod', atStake: [] })).toEqual(waiting);
 });
 
 it.each([
@@ -119,6 +118,25 @@ it.each([
 ])('only a snapshot is left of a claim of a neighbour that %s', async (_, objects, waiting) => {
   const { tags } = ec2VolumeFor('vol-old', 'db');
   const snapshots = [ec2Snapshot('snap-1', 'vol-old', { startTime: '2026-11-20T03:00:00Z', tags })];
-  const asking = { impactAt: IMPACT, about: 'blog', target: 'prod', cluster };
+  const asking = { impactAt: IMPACT, atStake: ['blog'], target: 'prod', cluster };
   expect(await unfinishedIn(stillWorld({ objects, snapshots }), ['shop'], asking)).toEqual({ shop: waiting });
+});
+
+it.each([
+  ['is at stake and has no claim', 'shop', [], 50, true],
+  ['is at stake and has other claims', 'shop', [bound, claim], 6, true],
+  ['is at stake and has other claims', 'shop', [bound, claim], 50, false],
+  ['is a neighbour without claims', 'blog', [], 6, true],
+  ['is a neighbour without claims', 'blog', [], 50, false],
+])('only an older snapshot is left in a namespace that %s (%s, %#)', async (_, atStake, objects, days, waits) => {
+  const { tags } = ec2VolumeFor('vol-old', 'db');
+  const startTime = new Date(Date.parse(IMPACT) - days * 86_400_000).toISOString();
+  const world = stillWorld({ objects, snapshots: [ec2Snapshot('snap-1', 'vol-old', { startTime, tags })] });
+  const { shop } = await unfinishedIn(world, ['shop'], {
+    impactAt: IMPACT,
+    atStake: [atStake],
+    target: 'prod',
+    cluster,
+  });
+  expect(shop).toEqual(waits ? ['claim shop/db is not recovered yet'] : []);
 });

@@ -6,7 +6,7 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { leftStopped, protectedBeside, stoppedFor, unheldText } from '../holding.ts';
+import { leftStopped, namespacesAtStake, protectedBeside, stoppedFor, unheldText } from '../holding.ts';
 import { deletedSince } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
@@ -113,9 +113,11 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
   const namespaces = [...new Set([...back, ...rolledOut(survey)].flatMap((one) => placesOf(one, back)))].toSorted();
   const makesOthers = back.some(({ missingBelow }) => missingBelow.length > 0) || wakesEmptySet(survey);
+  const started = [...back, ...(survey.sets && startsSets(survey) ? [survey.sets] : [])];
+  const asking = { ...situation, atStake: namespacesAtStake(started, situation) };
   const [unfinished, anywhere, blank] = await Promise.all([
-    unfinishedIn(world, namespaces, situation),
-    makesOthers ? waitingAnywhere(world, situation) : [],
+    unfinishedIn(world, namespaces, asking),
+    makesOthers ? waitingAnywhere(world, asking) : [],
     blankAmong(
       back.filter(({ blind }) => blind !== undefined),
       survey,

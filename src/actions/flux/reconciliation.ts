@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { alongsideFlags } from '../../model/alongside.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
-import { holdMarksIn } from '../../model/hold-mark.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { deployersElsewhere, markReads, notHere, strangersLeft } from '../elsewhere.ts';
+import { namespacesAtStake } from '../holding.ts';
 import { mindOf } from '../minds.ts';
 import {
   type Held,
@@ -43,8 +43,8 @@ interface Seen {
   readonly remote: readonly string[];
   /** What deploys here, by marks on what it deployed, and is not known to this Flux. */
   readonly elsewhere: readonly string[];
-  /** By deployer: claims that wait for their volumes where it deploys to. */
-  readonly waiting: Readonly<Record<string, readonly string[]>>;
+  /** Why it is too early to resume Flux. */
+  readonly waiting: readonly string[];
   readonly only?: readonly string[];
   readonly unseen?: string;
 }
@@ -105,38 +105,21 @@ async function observeActive(world: ReadWorld, ifAllowed: IfAllowed, isAgain: bo
     ...(now && { deployers: now.filter(isHere) }),
     remote: (all ?? []).filter((one) => !isHere(one)).map(labelOf),
     elsewhere: marks.filter((name) => !known.has(name)),
-    waiting: {},
+    waiting: [],
   };
 }
 
 /**
- * One that says no namespace, makes another deployer again, or deploys Applications of Argo CD, may deploy anywhere.
- * One without a target namespace may have pruned the namespace for which it was stopped. If the stop named none, that may be any.
- * One that goes on also resumes those below it that a person has suspended with kubectl (fact 74).
+ * A suspended Flux does not say what it would apply, and its inventory lacks what it has pruned. A manifest or a chart can name any namespace, whatever
+ * `targetNamespace` says. So claims of the whole cluster count. One that goes on also resumes those below it that a person has suspended with kubectl (fact 74).
  */
-async function waitingFor(all: readonly FluxFacts[], world: ReadWorld, situation: Situation): Promise<Seen['waiting']> {
+async function waitingFor(all: readonly FluxFacts[], world: ReadWorld, situation: Situation): Promise<string[]> {
   const held = all.filter((one) => isHeld(heldOf(one), situation));
-  const known = new Set(all.map(labelOf));
-  const isAnywhere = ({ namespaces, below }: FluxFacts): boolean =>
-    namespaces.length === 0 || below.some((name) => !known.has(name));
-  // each one that drctl holds is asked about by its own name
-  const others = all.filter((one) => !held.includes(one));
-  const reaches = held.map((top) => {
-    const reach = withAllBelow(top, others);
-    const marks = reach.some((one) => one.hasNoTarget) ? Object.values(holdMarksIn(top.annotations)) : [];
-    const namespaces = [...reach.flatMap((one) => one.namespaces), ...marks.flatMap((mark) => mark.for ?? [])];
-    const isOpen = reach.some(isAnywhere) || marks.some((mark) => mark.for === undefined);
-    return { top, namespaces: [...new Set(namespaces)], isOpen };
-  });
-  const named = [...new Set(reaches.flatMap(({ namespaces }) => namespaces))].toSorted();
-  const unfinished = await unfinishedIn(world, named, situation);
-  const anywhere = reaches.some(({ isOpen }) => isOpen) ? await waitingAnywhere(world, situation) : [];
-  return Object.fromEntries(
-    reaches.map(({ top, namespaces, isOpen }) => [
-      labelOf(top),
-      [...new Set([...(isOpen ? anywhere : []), ...namespaces.flatMap((namespace) => unfinished[namespace] ?? [])])],
-    ]),
-  );
+  if (held.length === 0) return [];
+  const asking = { ...situation, atStake: namespacesAtStake(held, situation) };
+  const named = [...new Set(withAllBelow(held, all).flatMap(({ namespaces }) => namespaces))].toSorted();
+  const [anywhere, there] = await Promise.all([waitingAnywhere(world, asking), unfinishedIn(world, named, asking)]);
+  return [...new Set([...anywhere, ...Object.values(there).flat()])];
 }
 
 function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
@@ -145,10 +128,9 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
     return state === 'suspended'
       ? notHere('Flux 2', elsewhere, situation)
       : { effect: 'satisfied', because: 'Flux 2 is not installed on this cluster' };
-  const early = Object.entries(waiting).flatMap(([name, claims]) => tooEarlyFor(name, claims) ?? []);
-  const open = early.filter(({ guard }) => !isOverridden(guard, situation));
-  if (open[0])
-    return { effect: 'blocked', because: open[0].because, next: open[0].next, guards: open.map(({ guard }) => guard) };
+  const early = tooEarlyFor('Flux', waiting);
+  if (early && !isOverridden(early.guard, situation))
+    return { effect: 'blocked', because: early.because, next: early.next, guards: [early.guard] };
   const items =
     state === 'suspended'
       ? deployers.flatMap((one) => suspend(one, situation))

@@ -25,8 +25,6 @@ export interface FluxFacts {
   readonly isLeaving: boolean;
   /** Where it deploys to, as far as it says. */
   readonly namespaces: readonly string[];
-  /** It has no `targetNamespace`. So a revert in Git can bring back a namespace that it has pruned, and that its inventory no longer lists. */
-  readonly hasNoTarget: boolean;
   /** It deploys by a kubeconfig of its own: mostly to another cluster. */
   readonly isRemote: boolean;
   /** Deployers of Flux and of Argo CD that it deploys itself, as `KIND NAMESPACE/NAME`. */
@@ -64,7 +62,6 @@ function factsOf(object: KubeObject): FluxFacts {
     isBusy: isLeaving || (listAt(object, 'status', 'conditions').some(isProgress) && !isSeenSuspended(object)),
     isLeaving,
     namespaces: fluxNamespacesOf(object),
-    hasNoTarget: object.kind === 'Kustomization' && textAt(object, 'spec', 'targetNamespace') === undefined,
     isRemote: fieldOf(object, 'spec', 'kubeConfig') !== undefined,
     below: listAt(object, 'status', 'inventory', 'entries').flatMap((one) => deployerIn(textAt(one, 'id') ?? '')),
   };
@@ -100,9 +97,9 @@ export function labelOf({ kind, namespace, name }: Pick<FluxFacts, 'kind' | 'nam
   return `${kind} ${namespace}/${name}`;
 }
 
-/** It, and all that it deploys over any number of levels. */
-export function withAllBelow(top: FluxFacts, all: readonly FluxFacts[]): FluxFacts[] {
-  const found = new Set([top]);
+/** These, and all that they deploy over any number of levels. */
+export function withAllBelow(tops: readonly FluxFacts[], all: readonly FluxFacts[]): FluxFacts[] {
+  const found = new Set(tops);
   // a Set gives what is added while it is read
   for (const { below } of found) for (const one of all) if (below.includes(labelOf(one))) found.add(one);
   return [...found];

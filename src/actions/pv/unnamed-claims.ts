@@ -1,5 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { isReleasedSince, RECENT } from '../../inventory/lately.ts';
+import { isReleasedSince, recentFrom } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
@@ -102,7 +102,10 @@ export function blockedByCopies(
   databases: readonly KubeObject[],
   situation: Situation,
 ): Planned | undefined {
-  const from = Date.parse(situation.impactAt ?? '') - RECENT;
+  const from = recentFrom(
+    Date.parse(situation.impactAt ?? ''),
+    snapshots.map(({ startTime }) => Date.parse(startTime)),
+  );
   const recent = snapshots.filter(({ startTime }) => Date.parse(startTime) > from);
   const names = [...new Set(recent.flatMap((one) => claimIn(one)?.name ?? []))].toSorted();
   const means = 'If none of these claims is needed';

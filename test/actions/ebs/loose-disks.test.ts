@@ -26,7 +26,7 @@ describe('a disk whose tags do not name its claim', () => {
 
   it('counts for the noted claim also where its tags name another one of the namespace', async () => {
     const world = stillWorld({ volumes: [ec2VolumeFor('vol-0', 'cache', {}, HELD)] });
-    const { shop } = await unfinishedIn(world, ['shop'], { target: 'prod-eu' });
+    const { shop } = await unfinishedIn(world, ['shop'], { target: 'prod-eu', atStake: [] });
     expect(shop).toContain('claim shop/data-kafka-0 is not recovered yet');
   });
 
@@ -74,7 +74,7 @@ describe('a disk whose tags do not name its claim', () => {
 
   it('keeps a deployer waiting that may deploy to any namespace', async () => {
     const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: HELD })] });
-    expect(await waitingAnywhere(world, { target: 'prod-eu' })).toEqual([
+    expect(await waitingAnywhere(world, { target: 'prod-eu', atStake: [] })).toEqual([
       'claim shop/data-kafka-0 is not recovered yet',
     ]);
   });
@@ -88,7 +88,7 @@ describe('a disk whose tags do not name its claim', () => {
   it('is left alone if another target wrote the note, and a deployer that waits for it names that target', async () => {
     const world = { volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/do-not-delete': 'west/step' } })] };
     expect(await planIn(ebsSnapshot, { namespace: 'shop' }, world)).toMatchObject({ effect: 'blocked' });
-    const { shop } = await unfinishedIn(stillWorld(world), ['shop'], { target: 'prod-eu' });
+    const { shop } = await unfinishedIn(stillWorld(world), ['shop'], { target: 'prod-eu', atStake: [] });
     expect(shop?.join()).toContain('if vol-0 (protected by a run on target west) is its disk');
   });
 
@@ -103,7 +103,7 @@ describe('a disk whose tags do not name its claim', () => {
     ['shop/$(reboot)', []],
   ])('keeps a deployer waiting once its PersistentVolume is gone, by the note %s', async (note, waiting) => {
     const world = stillWorld({ volumes: [ec2Volume('vol-0', { tags: { ...HELD, 'drctl/last-claim': note } })] });
-    expect(await unfinishedIn(world, ['shop'], { target: 'prod-eu' })).toEqual({ shop: waiting });
+    expect(await unfinishedIn(world, ['shop'], { target: 'prod-eu', atStake: [] })).toEqual({ shop: waiting });
   });
 });
 

@@ -113,32 +113,8 @@ describe('as before', () => {
     };
     const hub = new Hub(kustomization('shop', { targetNamespace: 'shop' }), loose);
     await carryOut(hub, SUSPENDED);
-    expect(await carryOut(hub, BEFORE)).toBe(
-      'too early for Kustomization flux-system/shop: claim shop/data-0 is not recovered yet',
-    );
+    expect(await carryOut(hub, BEFORE)).toBe('too early for Flux: claim shop/data-0 is not recovered yet');
   });
-});
-
-it('does not let go on what would make another deployer again, while any volume waits for its claim', async () => {
-  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
-  const held = (one: KubeObject): KubeObject => ({
-    ...one,
-    metadata: { ...one.metadata, annotations: { 'drctl/held': '{"suspend":null,"by":"prod-eu/x"}' } },
-    spec: { ...(one['spec'] as object), suspend: true },
-  });
-  const plan = (...objects: KubeObject[]) =>
-    planIn(fluxReconciliation, BEFORE, { objects: [loose, ...objects], noCloud: true });
-  const early = { effect: 'blocked', guards: [{ name: 'unfinished', object: 'Kustomization/flux-system/root' }] };
-  expect(await plan(held(kustomization('root', { targetNamespace: 'web' }, [SHOP_ENTRY])))).toMatchObject(early);
-  // it has never applied anything, and says no namespace
-  expect(await plan(held(kustomization('root')))).toMatchObject(early);
-  expect(await plan(held(kustomization('root', { targetNamespace: 'web' })))).toMatchObject({ effect: 'changes' });
-
-  // a parent also resumes the one below it that a person has suspended
-  const root = held(kustomization('root', { targetNamespace: 'web' }, [SHOP_ENTRY]));
-  expect(await plan(root, kustomization('shop', { suspend: true, targetNamespace: 'shop' }))).toMatchObject(early);
-  const harmless = await plan(root, kustomization('shop', { suspend: true, targetNamespace: 'blog' }));
-  expect(harmless).toMatchObject({ effect: 'changes' });
 });
 
 it('names a release that is being uninstalled, and waits for it', async () => {
@@ -197,28 +173,44 @@ describe('where Flux is not installed', () => {
   });
 });
 
-it.each<[string, object, string, string]>([
-  ['has no target namespace, and has pruned it', {}, 'blog_db_apps_StatefulSet', 'blocked'],
-  ['deploys an Application', { targetNamespace: 'argocd' }, 'argocd_shop_argoproj.io_Application', 'blocked'],
-  ['deploys to another namespace only', { targetNamespace: 'blog' }, 'blog_db_apps_StatefulSet', 'changes'],
-])('a volume of the namespace waits, and one that was stopped for it %s', async (_, spec, entry, effect) => {
-  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
-  const one = kustomization('apps', { ...spec, suspend: true }, [entry]);
-  const annotations = {
-    'drctl/held': '{"suspend":null}',
-    'holder.drctl/east-000.shop': '{"by":"prod-eu/x","for":"shop"}',
-  };
-  const objects = [loose, { ...one, metadata: { ...one.metadata, annotations } }];
-  const planned = await planIn(fluxReconciliation, BEFORE, { objects, noCloud: true }, { cluster, about: 'shop' });
-  expect(planned.effect).toBe(effect);
-});
+describe('it is too early to resume Flux', () => {
+  const mark = (namespace: string, more = {}) => ({
+    [`holder.drctl/east-000.${namespace}`]: JSON.stringify({ by: 'prod-eu/x', for: namespace, ...more }),
+  });
+  const held = (one: KubeObject, marks: object = mark('blog')): KubeObject => ({
+    ...one,
+    metadata: { ...one.metadata, annotations: { 'drctl/held': '{"suspend":null}', ...marks } },
+    spec: { ...(one['spec'] as object), suspend: true },
+  });
+  const effectIn = async (...objects: KubeObject[]) =>
+    (await planIn(fluxReconciliation, BEFORE, { objects, noCloud: true }, { cluster, about: 'blog' })).effect;
+  const ofBlog = kustomization('apps', { targetNamespace: 'blog' }, ['blog_db_apps_StatefulSet']);
+  const [lately, longAgo] = ['2026-11-20T11:00:00Z', '2026-01-01T00:00:00Z'].map((phaseSince) =>
+    pvObject({ claim: 'shop/data-0', phaseSince }),
+  ) as [KubeObject, KubeObject];
 
-it('waits for a volume of any namespace where one without a target namespace was stopped for none', async () => {
-  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
-  const one = kustomization('apps', { suspend: true }, ['blog_db_apps_StatefulSet']);
-  const annotations = { 'drctl/held': '{"suspend":null}', 'holder.drctl/east-000': '{"by":"prod-eu/x"}' };
-  const held = { ...one, metadata: { ...one.metadata, annotations } };
-  const plan = (...objects: KubeObject[]) =>
-    planIn(fluxReconciliation, BEFORE, { objects, noCloud: true }, { cluster });
-  expect([(await plan(held, loose)).effect, (await plan(held)).effect]).toEqual(['blocked', 'changes']);
+  it.each([ofBlog, kustomization('apps'), release('db', 'flux-system')])(
+    'while a volume that was released lately waits in any namespace, whatever a $kind says',
+    async (one) => {
+      expect(await effectIn(held(one), lately)).toBe('blocked');
+      expect(await effectIn(held(one), longAgo)).toBe('changes');
+    },
+  );
+
+  it('while any volume waits in a namespace for which it was stopped, also if that run has let go', async () => {
+    expect(await effectIn(held(ofBlog, { ...mark('blog'), ...mark('shop', { released: true }) }), longAgo)).toBe(
+      'blocked',
+    );
+  });
+
+  it('while any volume waits where one below it deploys, which a person has suspended', async () => {
+    const root = held(kustomization('root', { targetNamespace: 'web' }, [SHOP_ENTRY]));
+    const below = (targetNamespace: string) => kustomization('shop', { suspend: true, targetNamespace });
+    expect(await effectIn(root, below('shop'), longAgo)).toBe('blocked');
+    expect(await effectIn(root, below('blog'), longAgo)).toBe('changes');
+  });
+
+  it('but not to let go while another namespace still holds it', async () => {
+    expect(await effectIn(held(ofBlog, { ...mark('blog'), ...mark('shop') }), lately)).toBe('changes');
+  });
 });
