@@ -22,3 +22,22 @@ test('after a choice, a step that was done and is blocked now stops the step tha
   const result = await bench.resume({ choices: { 'boxes/b': 'other' }, script: answers({ trouble: 'nobody' }) });
   expect(result).toMatchObject({ exit: 'paused', because: expect.stringContaining('wall is in the way') as string });
 });
+
+test.each([
+  ['brings data back', 'toy/bring', 2],
+  ['does something else', 'toy/set', 1],
+])('a to-do behind a step that is done again, and that %s', async (_, uses, times) => {
+  const task = { uses: 'toy/task', with: { instruction: 'Read a record' } };
+  const a = { uses, with: { boxes: { a: 'on' } } };
+  const bench = new Bench(runbookOf({ p: { early: task, a, look: task, c: { gate } } }));
+  bench.world.set('a', {});
+  await bench.run({ script: answers({ 'c:confirm': 'nobody' }) });
+  bench.world.set('a', { first: 'off' });
+  await bench.resume({ script: answers({ moved: 'yes', 'c:confirm': 'nobody' }) });
+  expect(await bench.resume({ script: answers({ moved: 'nobody', task: 'nobody' }) })).toMatchObject({ exit: 'done' });
+  const lines = bench.place.runs.get('run-1')?.lines ?? [];
+  const asked = lines.flatMap(({ event }) =>
+    event.type === 'question.asked' && event.question.kind === 'task' ? event.question.step : [],
+  );
+  expect(asked).toEqual(['early', ...Array<string>(times).fill('look')]);
+});

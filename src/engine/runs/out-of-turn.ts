@@ -1,7 +1,7 @@
 import { isOpen, type Plan, type PlannedStep, stepsOf } from '../../model/plan.ts';
 import type { Runbook } from '../../model/runbook.ts';
 import { baseOf } from '../planning/environment.ts';
-import { stepsBefore } from './regressed.ts';
+import { stepsBefore } from '../planning/steps-before.ts';
 
 /** The first step that comes before this one in the runbook, has work left, and is no protection. Undefined: only protection comes before it. */
 export function overtakenBy(

@@ -2,14 +2,17 @@ import { counted } from '../../model/counted.ts';
 import type { Change } from '../../model/change.ts';
 import { UNDONE } from '../../model/journal.ts';
 import { changesOf } from '../../model/plan.ts';
-import type { Phase, Step } from '../../model/runbook.ts';
+import type { Step } from '../../model/runbook.ts';
 import { hasEnded } from '../../journal/fold.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
 import { actionOf, lookAt, plannedStepOf } from '../planning/look.ts';
 import { writeSameField } from '../planning/same-field.ts';
+import { stepsBefore } from '../planning/steps-before.ts';
+import { outdatedTasks } from '../steps/outdated-tasks.ts';
 import { tellNewLoss, tellNews } from '../steps/news.ts';
 import { runStep } from '../steps/step.ts';
+import { doneChangesOf } from '../steps/verdict.ts';
 
 /** Steps that ended are looked at again: the journal says what happened, the world says what is so. */
 export async function findRegressed(context: RunContext, among = endedInstances(context)): Promise<Instance[]> {
@@ -20,7 +23,9 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const state = context.recorder.state.steps[instance.id];
     if ((state?.end !== 'done' && state?.end !== 'satisfied') || !state.when) continue;
     const { step } = instance;
-    if (step.until !== undefined || actionOf(context.planning.catalogue, step.uses).kind === 'once') continue;
+    if (step.until !== undefined) continue;
+    if (actionOf(context.planning.catalogue, step.uses).kind === 'once' && !isToBeAskedAgain(instance, context))
+      continue;
     const look = await lookAt(instance, env, context.planning);
     await tellNews(look.found, instance.id, context);
     const planned = plannedStepOf(look, context.planning);
@@ -47,6 +52,11 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     found.push(instance);
   }
   return found;
+}
+
+function isToBeAskedAgain(instance: Instance, context: RunContext): boolean {
+  const last = doneChangesOf(instance, context).at(-1);
+  return last !== undefined && outdatedTasks(instance, context).includes(last);
 }
 
 /** A person has chosen a volume, and a step of this phase has still to bring it back. That step cannot say what blocks an earlier one. */
@@ -78,25 +88,6 @@ export function isOutdated(
   return Object.values(steps).some(
     (one) => before.has(baseOf(one.id)) && hasEnded(one) && (one.endedSeq ?? 0) > (ended?.endedSeq ?? 0),
   );
-}
-
-/** Of its own phase, and of all phases that this one needs. */
-export function stepsBefore(step: Step, phases: readonly Phase[]): ReadonlySet<string> {
-  const found = new Set<string>();
-  const add = (phase: Phase | undefined): void => {
-    for (const need of phase?.needs ?? []) {
-      const needed = phases.find(({ id }) => id === need);
-      for (const one of needed?.steps ?? []) found.add(one.id);
-      add(needed);
-    }
-  };
-  const own = phases.find(({ id }) => id === step.phase);
-  for (const one of own?.steps ?? []) {
-    if (one.id === step.id) break;
-    found.add(one.id);
-  }
-  add(own);
-  return found;
 }
 
 /** Whether a later step of this run has written the same field since: to start what a step stopped is no reason to stop it again. */

@@ -19,6 +19,7 @@ import type { Instance } from '../planning/environment.ts';
 import { performItems } from '../performing/execute.ts';
 import { foreseenStep, harmlessOf, hasUnknown, readyIn } from '../planning/foreseen.ts';
 import { watchForAnswers } from './late-answers.ts';
+import { outdatedTasks } from './outdated-tasks.ts';
 import { passGate } from './pass-gate.ts';
 import { actionOf, isProtecting, lookAt, plannedStepOf, stopsWriters, type Look } from '../planning/look.ts';
 import { sureOfCluster } from './reestablish.ts';
@@ -160,7 +161,8 @@ const ABSENT_MS = 10_000;
 function withoutDoneOnce(look: Look, { instance, context }: StepLoop): Look {
   if (look.found.effect !== 'changes' || actionOf(context.planning.catalogue, instance.step.uses).kind !== 'once')
     return look;
-  const done = doneChangesOf(instance, context).map((one) => one.begun.change);
+  const outdated = outdatedTasks(instance, context);
+  const done = doneChangesOf(instance, context).flatMap((one) => (outdated.includes(one) ? [] : one.begun.change));
   const isLeft = (change: Change): boolean => {
     const at = done.findIndex((one) => sameEffect(one, change));
     if (at >= 0) done.splice(at, 1);

@@ -6,6 +6,7 @@ import { withRunNamed } from '../../model/short-run.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { asTyped } from '../planning/look.ts';
+import { outdatedTasks } from './outdated-tasks.ts';
 import { scaleText } from '../questions/follows.ts';
 
 /** Asks for each task in order; "done" is journaled like any other effect. False: not done, the run drains or comes back. */
@@ -63,11 +64,13 @@ async function doneBy(
   const before = context.due.neededFor(step);
   const instruction = textOf(change, 'instruction', context.recorder.run) ?? change.object.name;
   const ifNo = textOf(change, 'ifNo', context.recorder.run);
+  // the earlier answer does not stand for a to-do that is asked again
+  const round = outdatedTasks(instance, context).length;
   for (;;) {
     const answer = await context.asker.ask({
       kind: 'task',
       planned,
-      about: { step: instance.id, after: change.after },
+      about: { step: instance.id, after: change.after, ...(round > 0 && { round }) },
       text: `${instruction}${neededText(before)}`,
       choices: [
         DONE,
