@@ -52,7 +52,7 @@ export interface PvFacts {
   readonly boundByController?: string;
   /** Its manifest does not say Retain, or nobody can tell, and somebody applies it again. */
   readonly writtenBack?: WrittenBack;
-  /** It has no `claimRef`: `withOwners` has taken its `claim` from the tags of its disk. */
+  /** Its `claimRef` is gone, or names a claim that is on another disk now: `withOwners` has taken its `claim` from the tags of its disk. */
   readonly isFreed?: true;
   /** An operator that writes to it, and may set its policy. */
   readonly operator?: string;

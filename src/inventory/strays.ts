@@ -18,7 +18,7 @@ export interface Stray {
   readonly name: string;
   readonly claim: Pick<ClaimRefFacts, 'namespace' | 'name'>;
   readonly disk: CloudVolume;
-  /** One whose `claimRef` somebody has taken off, to make it available again. */
+  /** One whose `claimRef` somebody has taken off, to make it available again. Or one that another claim has used, and has left for its own. */
   readonly pv?: PvFacts;
 }
 
@@ -47,16 +47,24 @@ export async function straysIn(
   const standing = Map.groupBy(pvs, ({ handle }) => ec2VolumeIdOf(handle));
   const when = impactAt === undefined ? {} : { impactAt };
   const busy = await usedByOthers(disks, world, endpoint);
+  const bound = new Set(pvs.flatMap(({ phase, claim }) => (phase === 'Bound' && claim ? labelOf(claim) : [])));
+  // after a corrected choice, the PersistentVolume of the wrong disk still names the claim that was on it
+  const isLeft = ({ phase, claim }: PvFacts, owner: Stray['claim']): boolean =>
+    !claim || (phase === 'Released' && labelOf(claim) !== labelOf(owner) && bound.has(labelOf(claim)));
   return disks.flatMap(({ volume, owner }) => {
     const over = standing.get(volume.id) ?? [];
     const claim = claimIn(volume);
     const isNew = isRestored(volume, when) || isNewer({ cloud: volume, attachments: [] }, when);
     const isOther = owner.is === 'other' && (target === undefined || !isHeldBy(target, volume.tags));
-    if (!claim || isNew || isOther || over.some((pv) => pv.claim)) return [];
+    if (!claim || isNew || isOther || !over.every((pv) => isLeft(pv, claim))) return [];
     const [pv] = over;
     if (pv) return [{ name: pv.name, claim, disk: volume, pv }];
     return isThere(volume) && !busy.has(volume.id) ? [{ name: volume.id, claim, disk: volume }] : [];
   });
+}
+
+function labelOf({ namespace, name }: Stray['claim']): string {
+  return `${namespace}/${name}`;
 }
 
 /**

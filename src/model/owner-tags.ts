@@ -26,6 +26,9 @@ export const HOLD_TAG = 'drctl/do-not-delete';
 /** Beside the do-not-delete tag, on a disk whose other tags do not name its claim. Its value is `namespace/claim`. It stops a run, and never decides which disk a claim gets. */
 export const LAST_CLAIM_TAG = 'drctl/last-claim';
 
+/** What that tag said before `ebs/note-claim` gave the disk to another claim. It comes back if the choice is corrected. */
+export const EARLIER_CLAIM_TAG = 'drctl/earlier-claim';
+
 /** drctl's own, on the snapshots and disks that it makes: `target/step`. Set in the creating call, so that none exists without it. */
 export const STEP_TAG = 'drctl/step';
 

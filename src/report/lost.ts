@@ -1,15 +1,18 @@
-import type { RunState } from '../journal/fold.ts';
+import { doneChanges, type RunState } from '../journal/fold.ts';
+import { labelOf } from '../model/object-ref.ts';
 import { type Finding, isProven } from '../model/proof.ts';
 import { shortRun } from '../model/short-run.ts';
 import { leftoversOf } from './leftovers.ts';
 
-/** Data that the run has not kept or not brought back, a sentence each. */
+/** Data that the run has not kept or not brought back, or that it may have harmed. A sentence each. */
 export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' | 'proof'>): string[] {
   const told = Object.values(state.steps).flatMap((step) => step.lost ?? []);
   if (!state.proof) return told.map((one) => `${one}.`);
   const { findings } = state.proof;
   const old = told.length > 0 ? told : findings.flatMap((one) => one.lost ?? []);
-  const lost = [...findings.flatMap((one) => one.exchanged ?? []), ...old].map((one) => `${one}.`);
+  const lost = [...findings.flatMap((one) => one.exchanged ?? []), ...old, ...unforeseenIn(state)].map(
+    (one) => `${one}.`,
+  );
   const kept = leftoversOf(state).filter(({ kind }) => kind === 'volume').length;
   const { run = '', setAside = 0 } = state.opened?.after ?? {};
   const aside = [
@@ -18,6 +21,17 @@ export function lostIn(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' |
   ];
   if (aside.length === 0) return lost;
   return [...lost, `What was written to new volumes is not copied back. ${aside.join(' ')}`];
+}
+
+/** A person has agreed to such a Change. The last look sees that a claim is there, but not what a program writes into it. */
+function unforeseenIn({ steps }: Pick<RunState, 'steps'>): string[] {
+  const doubted = Object.values(steps)
+    .flatMap((step) => doneChanges(step))
+    .filter(({ consequences = [] }) => consequences.some(({ data }) => data === 'unknown'));
+  const [first, ...more] = new Set(doubted.map(({ object }) => labelOf(object)));
+  if (first === undefined) return [];
+  const names = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return [`Not known: what the change of ${names} does to data. A question has warned of it`];
 }
 
 /** What stands under "Lost" where `lostIn` has nothing. A finding that a person has accepted may be a loss all the same. */

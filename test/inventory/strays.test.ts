@@ -21,11 +21,14 @@ describe('a disk that only its tags tie to its claim', () => {
       'kubernetes.io/created-for/pv/name': 'pv-9',
     },
   };
+  const ownOfDb = { name: 'pv-db', handle: 'vol-db', claim: 'shop/db', phase: 'Bound' };
   const cases: readonly [string, readonly PvOptions[], Partial<Ec2Volume>, string[]][] = [
     ['is found under a volume whose claimRef was taken off', [{ claim: undefined, phase: 'Available' }], {}, ['pv-0']],
     ['is found without any PersistentVolume', [], {}, ['vol-0']],
     ['is none while its volume names the claim', [{}], {}, []],
     ['is none while one of two volumes over it does', [{ claim: undefined }, { name: 'pv-1' }], {}, []],
+    ['is found under a volume that another claim has left for its own', [{ claim: 'shop/db' }, ownOfDb], {}, ['pv-0']],
+    ['is none while that other claim has no volume', [{ claim: 'shop/db' }], {}, []],
     ['is none where it is in use elsewhere', [], USED, []],
     ['is none when it is being deleted', [], { state: 'deleting' }, []],
     ['is none when it was made empty since the disaster', [], { createTime: AFTER }, []],

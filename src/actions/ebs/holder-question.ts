@@ -1,6 +1,7 @@
 import { ownerOf } from '../../inventory/match.ts';
 import type { Planned } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
+import { MOVED_TAGS, OWNER_TAGS } from '../../model/owner-tags.ts';
 import type { Holder, Holders, Tie } from './holders.ts';
 
 const TIES: Readonly<Record<Tie, string>> = {
@@ -112,5 +113,13 @@ function textOf(one: Holder): string {
   const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
   const user = one.user === undefined ? '' : `, but ${one.user} has used it`;
   const on = one.disk.attachments.map(({ instance }) => `; attached to ${instance}`).join('');
-  return `made ${time}${from}; ${TIES[one.by]}${user}${cluster}${on}`;
+  return `made ${time}${from}; ${tieText(one)}${user}${cluster}${on}`;
+}
+
+/** A note of `ebs/note-claim` counts as the tags of the claim, but the choice behind it may have been wrong. */
+function tieText({ by, disk: { tags } }: Extract<Holder, { readonly disk: unknown }>): string {
+  if (by !== 'tags' || tags[MOVED_TAGS.name] === undefined) return TIES[by];
+  const first = tags[OWNER_TAGS.name];
+  const madeFor = first === undefined ? '' : `; it was made for ${tags[OWNER_TAGS.namespace] ?? ''}/${first}`;
+  return `a person once gave it to this claim${madeFor}`;
 }

@@ -184,16 +184,16 @@ function isOver(disk: Disk, used: Disk['volume'] | undefined): boolean {
   if (!used) return false;
   if (used.id === volume.id) return ownerOfData(disk) === claimOf(disk) || pv?.movedFrom !== undefined;
   const { namespace = '', name = '' } = used.madeFor;
-  if (`${namespace}/${name}` !== claimOf(disk)) return false;
+  if (`${namespace}/${name}` !== claimOf(disk) || ownerOfData(disk) !== claimOf(disk)) return false;
   return (
     ![undefined, volume.snapshotId].includes(used.snapshotId) ||
     Date.parse(used.createTime) <= Date.parse(volume.createTime)
   );
 }
 
-/** The claim that its note names; without a note, the one that is on it. */
+/** The claim that its note names; without a note, the one that is on it. A claim that has left it again does not count against its tags. */
 function ownerOfData(disk: Disk): string {
-  const noted = notedClaimOf(disk.volume);
+  const noted = notedClaimOf(disk.volume) ?? (disk.pv?.phase === 'Released' ? claimIn(disk.volume) : undefined);
   return noted ? `${noted.namespace}/${noted.name}` : claimOf(disk);
 }
 

@@ -10,7 +10,7 @@ import { defineAction, type Planned, type Situation } from '../../model/action.t
 import type { Change, Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { BOUND_TAG, LAST_CLAIM_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
+import { BOUND_TAG, EARLIER_CLAIM_TAG, LAST_CLAIM_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { diskReads, doubtsOf } from './disks.ts';
@@ -130,11 +130,12 @@ function itemOf({ volume, pv }: Disk, snapshots: readonly CloudSnapshot[], names
   const label = `${namespace}/${name}`;
   const noting = (kind: 'Volume' | 'Snapshot', one: CloudVolume | CloudSnapshot): Change[] => {
     // an old note of `ebs/mark` would stop the next recovery
-    const isOutdated = kind === 'Volume' && (one.tags[LAST_CLAIM_TAG] ?? label) !== label;
+    const last = one.tags[LAST_CLAIM_TAG] ?? label;
+    const isOutdated = kind === 'Volume' && last !== label;
     const set = {
       [MOVED_TAGS.namespace]: namespace,
       [MOVED_TAGS.name]: name,
-      ...(isOutdated && { [LAST_CLAIM_TAG]: label }),
+      ...(isOutdated && { [LAST_CLAIM_TAG]: label, [EARLIER_CLAIM_TAG]: last }),
     };
     const noted = claimIn(one);
     const isRight = noted ? noted.namespace === namespace && noted.name === name : kind === 'Snapshot';

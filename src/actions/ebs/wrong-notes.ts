@@ -6,7 +6,7 @@ import { namedOriginals } from '../../inventory/successors.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
-import { MOVED_TAGS } from '../../model/owner-tags.ts';
+import { EARLIER_CLAIM_TAG, LAST_CLAIM_TAG, MOVED_TAGS } from '../../model/owner-tags.ts';
 import type { CloudReader, CloudVolume, Noted } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 
@@ -17,7 +17,7 @@ export interface WrongNote {
   /** The id of the disk that it was on. That may be gone. */
   readonly disk: string;
   /** The disk and those of its snapshots that have the note. */
-  readonly resources: readonly { readonly kind: 'Volume' | 'Snapshot'; readonly id: string }[];
+  readonly resources: readonly (Pick<Noted, 'tags'> & { readonly kind: 'Volume' | 'Snapshot'; readonly id: string })[];
 }
 
 /** `bound` are the disks that claims are on. A disk that any claim uses keeps its note, and so does one whose data the chosen disk may have. */
@@ -43,7 +43,7 @@ export async function wrongNotes(
   const there = new Set(disks.map(({ volume }) => volume.id));
   const noting = (one: Noted & { id: string }, kind: 'Volume' | 'Snapshot', disk: string) => {
     const claim = one.tags[MOVED_TAGS.namespace] === namespace ? one.tags[MOVED_TAGS.name] : undefined;
-    return claim === undefined || used.has(disk) ? [] : [{ claim, disk, kind, id: one.id }];
+    return claim === undefined || used.has(disk) ? [] : [{ claim, disk, kind, id: one.id, tags: one.tags }];
   };
   const noted = [
     ...snapshots.flatMap(({ snapshot, owner }) => {
@@ -57,7 +57,7 @@ export async function wrongNotes(
     const now = chosen.get(claim);
     const sources = now && (await lineageOf(now, world.cloud));
     return [...Map.groupBy(all, ({ disk }) => disk)].flatMap(([disk, those]) =>
-      !sources || sources.includes(disk) ? [] : { claim, disk, resources: those.map(({ kind, id }) => ({ kind, id })) },
+      !sources || sources.includes(disk) ? [] : { claim, disk, resources: those },
     );
   });
   return (await Promise.all(wrong)).flat();
@@ -81,10 +81,17 @@ async function lineageOf(disk: CloudVolume, cloud: CloudReader): Promise<string[
   return [...found.keys()];
 }
 
-/** The Changes that take such a note off. */
+/** The Changes that take such a note off, and put back what `ebs/mark` had noted before it. */
 export function withoutNote({ claim, disk, resources }: WrongNote, namespace: string): Item {
   const note = { [MOVED_TAGS.namespace]: namespace, [MOVED_TAGS.name]: claim };
-  const changes = resources.map((resource) => tagResource({ resource, remove: note, before: note }));
+  const changes = resources.flatMap(({ kind, id, tags }) => {
+    const [last, earlier] = [tags[LAST_CLAIM_TAG], tags[EARLIER_CLAIM_TAG]];
+    const resource = { kind, id };
+    const off = tagResource({ resource, remove: note, before: note });
+    if (last !== `${namespace}/${claim}` || earlier === undefined) return off;
+    // first, since only the note leads to this disk again after a crash
+    return [tagResource({ resource, set: { [LAST_CLAIM_TAG]: earlier }, before: { [LAST_CLAIM_TAG]: last } }), off];
+  });
   const because = `claim ${namespace}/${claim} is on another disk now`;
   return { key: `${disk} ${claim}`, changes, ready: changes.length, because };
 }

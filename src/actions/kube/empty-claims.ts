@@ -18,6 +18,8 @@ export interface EmptyClaim {
   readonly set: string;
   /** A provisioner made the volume after the incident start. */
   readonly isNew: boolean;
+  /** Its PersistentVolume was made after the incident start, and other members of its database are on their old volumes. */
+  readonly isSpare?: boolean;
   /** Somebody has taken its `claimRef` off: only the tags of its disk name the claim. */
   readonly isFree: boolean;
   /** No PersistentVolume of the cluster names the claim: `volume` is the id of a `LeftCopy`. */
@@ -56,7 +58,14 @@ export async function emptyClaims(
     const hasOld = isDatabase && own.some((pv) => there.has(labelOf(pv)) && pv.phase === 'Bound' && !isNew(pv));
     const waiting = own
       .filter((pv) => !there.has(labelOf(pv)) && !(hasOld && isNew(pv)))
-      .map((pv) => ({ claim: labelOf(pv), volume: pv.name, set: key, isNew: isNew(pv), isFree: free.has(pv.name) }));
+      .map((pv) => ({
+        claim: labelOf(pv),
+        volume: pv.name,
+        set: key,
+        isNew: isNew(pv),
+        isFree: free.has(pv.name),
+        isSpare: hasOld && isMadeAfter(pv.createdAt, situation.impactAt),
+      }));
     // an operator replaces members, and snapshots of the earlier ones stay
     const outside = (isDatabase && own.length > 0 ? [] : copiesOf(object, copies))
       .filter(({ name }) => starts(name))
@@ -74,12 +83,12 @@ export async function emptyClaims(
 }
 
 /** A person who has given a claim up may leave the volume that it got after the disaster, or what only the cloud or a dump has of it. */
-export function emptyGuard({ claim, volume, isNew, isOutside }: EmptyClaim): Guard | undefined {
-  if (!isNew && !isOutside) return undefined;
-  const [name, means] = isOutside
-    ? ['begin-empty', 'If it is to begin empty']
-    : ['new-volume', 'If it is to begin empty, and that new volume is not needed'];
-  return { name, object: claim, evidence: digestOf({ volume }), overridable: true, means };
+export function emptyGuard({ claim, volume, isNew, isOutside, isSpare }: EmptyClaim): Guard | undefined {
+  const guard = { object: claim, evidence: digestOf({ volume }), overridable: true };
+  if (isOutside) return { ...guard, name: 'begin-empty', means: 'If it is to begin empty' };
+  if (isNew)
+    return { ...guard, name: 'new-volume', means: 'If it is to begin empty, and that new volume is not needed' };
+  return isSpare ? { ...guard, name: 'member', means: 'If the database is to start without that member' } : undefined;
 }
 
 function copiesOf(object: KubeObject, copies: readonly LeftCopy[]): LeftCopy[] {

@@ -2,6 +2,7 @@ import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { memberEndOf } from '../../inventory/member-names.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { notedClaimOf } from '../../inventory/noted-disks.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Situation } from '../../model/action.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -41,10 +42,13 @@ function ofOtherClaimText(matches: Matches): string | undefined {
     .toSorted((a, b) => keepsEnd(a) - keepsEnd(b))
     .flatMap(({ claim, own }) => {
       const { id, madeFor } = own?.cloud ?? {};
-      const isOther = claim.chosen !== undefined && madeFor?.name !== undefined && madeFor.name !== claim.name;
-      return isOther
-        ? `--choose gives ${claim.name} the disk ${id ?? ''}, which was made for claim ${madeFor.name}`
-        : [];
+      const seen = own?.cloud && notedClaimOf(own.cloud);
+      const [other, how] =
+        seen && seen.name !== claim.name
+          ? [seen.name, 'on which drctl has seen']
+          : [madeFor?.name, 'which was made for'];
+      const isOther = claim.chosen !== undefined && other !== undefined && other !== claim.name;
+      return isOther ? `--choose gives ${claim.name} the disk ${id ?? ''}, ${how} claim ${other}` : [];
     });
   return firstOf(texts);
 }

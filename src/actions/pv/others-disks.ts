@@ -1,7 +1,9 @@
+import type { ExpectedClaim, Problem } from '../../inventory/candidate.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { ownerProblems } from '../../inventory/problems.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import type { KubeObject } from '../../ports/read-world.ts';
 import { guardsOf } from './blocked-claims.ts';
 import type { Found } from './rebuild-table.ts';
 
@@ -10,10 +12,13 @@ import type { Found } from './rebuild-table.ts';
  * cannot be taken back after that. So the guard `owner` of pv/rebind stands here too. One override passes both.
  */
 export function blockedByOwner(found: readonly Found[], situation: Situation): Planned | undefined {
-  const open = found.flatMap(({ match, bare: { disk }, made }): Match | [] => {
-    if (!disk || match.claim.chosen === undefined || typeof made === 'string') return [];
-    const own = { pv: pvFactsOf(made), cloud: disk, attachments: [] };
-    const judged = { ...match, own, problems: ownerProblems(match.claim, own, disk.id) };
+  const open = found.flatMap(({ match, bare: { disk, dump }, made }): Match | [] => {
+    if (match.claim.chosen === undefined || typeof made === 'string') return [];
+    const own = { pv: pvFactsOf(made), attachments: [], ...(disk && { cloud: disk }) };
+    const byTags = disk ? ownerProblems(match.claim, own, disk.id) : [];
+    const problems =
+      byTags.length > 0 || disk?.madeFor.namespace !== undefined ? byTags : dumpProblems(match.claim, dump);
+    const judged = { ...match, own, problems };
     return guardsOf(judged).some((guard) => !isOverridden(guard, situation)) ? judged : [];
   });
   const [first, ...more] = open;
@@ -23,9 +28,17 @@ export function blockedByOwner(found: readonly Found[], situation: Situation): P
     effect: 'blocked',
     because: `${first.problems[0]?.text ?? ''}${more.length > 0 ? ` (and ${more.length} more)` : ''}`,
     next: [
-      `look: aws ec2 describe-volumes --volume-ids ${first.own?.cloud?.id ?? ''}`,
+      ...(first.own?.cloud ? [`look: aws ec2 describe-volumes --volume-ids ${first.own.cloud.id}`] : []),
       `if ${chosen} is the wrong choice for ${name}, take it back: --choose ${namespace}/${name}=`,
     ],
     guards: open.flatMap(guardsOf),
   };
+}
+
+/** Where no tag names the owner of a disk, its dump may. As with tags, a claim of the same namespace may be an earlier name. */
+function dumpProblems({ namespace, name }: ExpectedClaim, dump: KubeObject | undefined): Problem[] {
+  const pv = dump && pvFactsOf(dump);
+  if (!pv?.claim || pv.claim.namespace === namespace) return [];
+  const text = `the manifests give ${pv.name} to claim ${pv.claim.namespace}/${pv.claim.name}, not to ${namespace}/${name}`;
+  return [{ code: 'owner', text }];
 }

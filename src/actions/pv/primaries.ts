@@ -31,6 +31,8 @@ export interface Adopted {
   readonly primary?: string;
   /** One that is called the primary, and is none of the members: no volume of it was found. */
   readonly absent?: string;
+  /** Members that a dump calls the primary, where drctl does not go by that dump. */
+  readonly doubted?: readonly string[];
   /** Who says so. */
   readonly by: string;
 }
@@ -92,26 +94,27 @@ export function adoptedOf(known: Known): Adopted[] {
 }
 
 /** What a person says counts first, then what the manifests say of the time before, then claims that are on their old volumes. Nothing is guessed. */
-function primaryOf(database: Adopted, known: Known): Pick<Adopted, 'primary' | 'absent' | 'by'> {
+function primaryOf(database: Adopted, known: Known): Pick<Adopted, 'primary' | 'absent' | 'doubted' | 'by'> {
   const { name, operator, adoption, claims, members } = database;
   const isOwn = (claim: { readonly name: string }): boolean => claims.includes(claim.name);
   // who makes a claim by hand may copy its role from any old dump
   const live = known.matches
     .filter((one) => isOnOwnVolume(one) && !isBoundByHand(one.live, known))
     .flatMap((one) => one.live ?? []);
+  const { named, doubted } = dumpedPrimaries(database, known);
   const said = {
     // a member of another database may have a claim of this name
     'a person': known.all.some((one) => one.name === name && one.chosen !== undefined)
       ? []
       : (known.chosen[name] ?? []),
-    'the manifests': dumpedPrimaries(database, known),
+    'the manifests': named,
     'its claims': primariesIn(live.filter(isOwn), adoption),
   };
   const [by, names] = Object.entries(said).find(([, found]) => found.length > 0) ?? ['nobody', []];
   const later = names.length === 0 ? copiedLast(database, known) : undefined;
   if (later !== undefined) return { by: BY_SNAPSHOTS, absent: later };
   const [primary, ...others] = new Set([names].flat());
-  if (primary === undefined || others.length > 0 || !isOf(name, primary, operator)) return { by };
+  if (primary === undefined || others.length > 0 || !isOf(name, primary, operator)) return { by, doubted };
   return members.includes(primary) ? { by, primary } : { by, absent: primary };
 }
 
@@ -122,7 +125,7 @@ function primaryOf(database: Adopted, known: Known): Pick<Adopted, 'primary' | '
 function dumpedPrimaries(
   { name, operator, adoption, claims, members }: Adopted,
   { all, databases, impactAt }: Known,
-): string[] {
+): { readonly named: string[]; readonly doubted: string[] } {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
   const exported = databases
     .filter((one) => operatorOf(one) === operator && one.metadata.name === name)
@@ -140,7 +143,8 @@ function dumpedPrimaries(
   const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
   const isDoubted = own.some((one) => one.chosen !== undefined && named.includes(one.name));
   // a primary without a volume has a question of its own
-  return lacksMember || isDoubted ? named.filter((one) => !members.includes(one)) : named;
+  const doubted = lacksMember || isDoubted ? members.filter((one) => named.includes(one)) : [];
+  return { named: named.filter((one) => !doubted.includes(one)), doubted };
 }
 
 export const BY_SNAPSHOTS = 'its snapshots';

@@ -76,7 +76,7 @@ export function askPrimary(
   return {
     effect: 'blocked',
     because,
-    next: [...dumpedLines(namespace, unclear, matches), ...next],
+    next: [...doubtedLines(unclear), ...dumpedLines(namespace, unclear, matches), ...next],
     // An earlier step may bring a missing member back. Asked before that, a person would name another primary.
     ...(unclear.absent === undefined && unclear.missing === 0
       ? { lasting: true as const }
@@ -91,6 +91,13 @@ export function askPrimary(
       },
     ],
   };
+}
+
+function doubtedLines({ doubted = [] }: Adopted): string[] {
+  return doubted.map(
+    (member) =>
+      `a dump names ${member} as the primary. That dump may be out of date: it lacks a member that has a volume, or the volume of ${member} had to be chosen`,
+  );
 }
 
 /** The snapshots of such a member may have no tags. The id of its disk finds them. */

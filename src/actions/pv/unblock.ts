@@ -3,6 +3,7 @@ import { textAt } from '../../inventory/fields.ts';
 import { isWaiting } from '../../inventory/new-volumes.ts';
 import type { Match } from '../../inventory/match.ts';
 import { type PvFacts, ZONE_KEY } from '../../inventory/persistent-volume.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import type { Situation } from '../../model/action.ts';
 import { UNGUARD } from '../../model/hold-mark.ts';
 import { DRIVER_MAY_USE } from '../../model/owner-tags.ts';
@@ -77,7 +78,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     return [
       look,
       `if the disk belongs to ${by.namespace}/${by.name}, then ${claim.namespace}/${claim.name} has no disk. Take that claim out of the manifests, and resume with --accept-definition --because "…"`,
-      `once that claim is gone: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`,
+      `${taken.under?.phase === 'Released' ? 'if it has the data of this claim' : 'once that claim is gone'}: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`,
     ];
   },
   'shared-handle': () => [
@@ -152,7 +153,13 @@ function noVolumeLines(match: Match): string[] {
       ...copyLines(match),
     ];
   if (candidates.length === 0)
-    return [...renamedLines(match), ...freeLines(match), 'see all that survived: drctl volumes', ...copyLines(match)];
+    return [
+      ...renamedLines(match),
+      ...namesakeLines(match),
+      ...freeLines(match),
+      'see all that survived: drctl volumes',
+      ...copyLines(match),
+    ];
   return [
     ...renamedLines(match),
     ...chooseLines(match),
@@ -161,6 +168,21 @@ function noVolumeLines(match: Match): string[] {
     ...(claim.chosen === undefined && candidates.length === setAside.length ? copyLines(match) : []),
   ];
 }
+
+/** A dump has a volume for a claim of this name, and no step took it: the namespace has a new name, or another claim has got the volume. */
+function namesakeLines({ claim: { namespace, name, dumps, chosen } }: Match): string[] {
+  return [...(dumps?.values() ?? [])]
+    .filter((pv) => pv.claim?.name === name && chosen === undefined && ec2VolumeIdOf(pv.handle) === undefined)
+    .toSorted((a, b) => Number(b.claim?.namespace === namespace) - Number(a.claim?.namespace === namespace))
+    .slice(0, NAMESAKES)
+    .map(
+      (pv) =>
+        `the manifests give ${pv.name} to claim ${pv.claim?.namespace ?? ''}/${name}. If it has the data, and no other claim is on it: --choose ${namespace}/${name}=${pv.name}`,
+    );
+}
+
+/** Each tenant may have a claim of the same name. */
+const NAMESAKES = 3;
 
 function copyLines(match: Match): string[] {
   const {

@@ -146,3 +146,18 @@ it('a disk keeps its tag where its claim began again from the same old snapshot'
   );
   expect((await plan('released', [old, restored('vol-1')], objects)).effect).toBe('satisfied');
 });
+
+it.each([
+  ['data', 'changes'],
+  ['reports', 'satisfied'],
+])('a claim has left a disk that was made for %s, and is on its own: to take the tag off %s', async (owner, effect) => {
+  const madeFor = (name: string) => ({
+    'kubernetes.io/created-for/pvc/namespace': 'shop',
+    'kubernetes.io/created-for/pvc/name': name,
+  });
+  const left = volume('vol-0', { tags: { ...madeFor(owner), 'drctl/do-not-delete': 'prod/hold' } });
+  const objects = ['Released', 'Bound'].map((phase, at) =>
+    pvObject({ name: `pv-${at}`, claim: 'shop/data', handle: `vol-${at}`, phase }),
+  );
+  expect((await plan('released', [left, volume('vol-1', { tags: madeFor('data') })], objects)).effect).toBe(effect);
+});

@@ -80,7 +80,9 @@ it('ends the doubt about a snapshot that was taken while a wrong claim was on th
 
 it('writes the note of the last claim anew, which would else speak against the choice', async () => {
   const [change] = changesIn(await plan(tagged({ ...NOTE, 'drctl/last-claim': 'shop/uploads' })));
-  expect(change?.after).toEqual({ tags: { ...NOTE, 'drctl/last-claim': 'shop/files' } });
+  expect(change?.after).toEqual({
+    tags: { ...NOTE, 'drctl/last-claim': 'shop/files', 'drctl/earlier-claim': 'shop/uploads' },
+  });
 });
 
 const own = ec2VolumeFor('vol-1', 'files');
@@ -163,4 +165,13 @@ it.each([
     ec2VolumeFor('vol-3', 'files', { snapshotId: 'snap-0' }),
   ];
   expect((await correcting(volumes, snapshots)).effect).toBe('satisfied');
+});
+
+it('puts back the last claim that a wrong choice has written over, before it takes the note off', async () => {
+  const wrong = tagged({ ...NOTE, ...PROD, 'drctl/last-claim': 'shop/files', 'drctl/earlier-claim': 'shop/reports' });
+  const changes = changesIn(await correcting([wrong, own], []));
+  expect(changes.map(({ after }) => after)).toEqual([
+    { tags: { 'drctl/last-claim': 'shop/reports' } },
+    { tags: { 'drctl/pvc/namespace': null, 'drctl/pvc/name': null } },
+  ]);
 });

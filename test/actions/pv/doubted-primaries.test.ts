@@ -75,3 +75,10 @@ it.each([
   expect(planned.effect).toBe('satisfied');
   expect(JSON.stringify(planned).includes('What only db-2 had may be lost')).toBe(isLost);
 });
+
+it('the question says which primary a dump names, and why it does not count', async () => {
+  const dump = cluster(BEFORE, { currentPrimary: 'db-1', instanceNames: ['db-1'] });
+  expect(blockedBecause(await plan([dump], []))).toContain(
+    'a dump names db-1 as the primary. That dump may be out of date',
+  );
+});

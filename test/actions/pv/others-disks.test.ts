@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ebsRestore } from '../../../src/actions/ebs/restore.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
@@ -63,4 +63,41 @@ it('where an aborted run has reserved two disks crosswise, the one with the tags
   const [, first, second] = blockedBecause(await planIn(pvRebind, given, still, told)).split('\n');
   expect(first).toMatch(/^if vol-2 \(made [^ ]+\) is right/);
   expect(second).toMatch(/^if vol-1 .*for ANOTHER claim, shop\/images/);
+});
+
+describe('without a cloud account', () => {
+  const dumpOf = (owner: string) => {
+    const pv = pvObject({ name: 'pv-1', claim: owner, phase: 'Bound' });
+    return { ...pv, spec: { ...(pv['spec'] as object), csi: { driver: 'driver.longhorn.io', volumeHandle: 'one' } } };
+  };
+  const stillWith = (owner: string) => ({
+    objects: around,
+    noCloud: true,
+    files: [...files, { path: '/runbooks/m/pv.yaml', text: JSON.stringify(dumpOf(owner)) }],
+  });
+  const choices = { 'shop/repos': 'pv-1' };
+
+  it('a chosen volume that a dump gives to another namespace needs the same override', async () => {
+    expect(await planIn(pvRebuild, given, stillWith('billing/repos'), { choices })).toMatchObject({
+      because: 'the manifests give pv-1 to claim billing/repos, not to shop/repos',
+      guards: [{ name: 'owner', overridable: true }],
+    });
+    expect((await planIn(pvRebuild, given, stillWith('shop/earlier'), { choices })).effect).toBe('changes');
+  });
+
+  it('a claim without a volume is offered the dumped one of its name', async () => {
+    expect(blockedBecause(await planIn(pvRebind, given, stillWith('billing/repos')))).toMatch(
+      /pv-1 to claim billing\/repos\..*--choose shop\/repos=pv-1/,
+    );
+  });
+});
+
+it('a choice is warned of where drctl has seen another claim on the disk', async () => {
+  const volumes = [{ ...ec2VolumeFor('vol-0', 'repos'), tags: { 'drctl/last-claim': 'shop/reports' } }];
+  const objects = [...around, pvObject({ claim: 'shop/repos', uid: undefined, phase: 'Available' })];
+  expect(
+    await planIn(pvRebind, given, { objects, volumes, files }, { choices: { 'shop/repos': 'vol-0' } }),
+  ).toMatchObject({
+    mind: expect.stringContaining('on which drctl has seen claim reports') as string,
+  });
 });

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { foldRun } from '../../src/journal/fold.ts';
+import type { Consequence } from '../../src/model/change.ts';
+import { lostIn } from '../../src/report/lost.ts';
+import { came, change, opened, sent, stepBegan, Story } from './story.ts';
+
+it.each<[Consequence['data'], string[]]>([
+  ['unknown', ['Not known: what the change of Order shop/restore does to data. A question has warned of it.']],
+  ['kept', []],
+])('the end of a recovery after a change whose data is %s', (data, lost) => {
+  const place = { endpoint: 'cluster', apiVersion: 'v1', namespace: 'shop' } as const;
+  const claim = { ...place, kind: 'PersistentVolumeClaim', name: 'photos' };
+  const order = change({
+    object: { ...place, kind: 'Order', name: 'restore' },
+    consequences: [{ effect: 'deletes', object: claim, through: 'it may write over it', data }],
+  });
+  const { lines } = new Story().at(0, opened(), stepBegan('apply'), sent('apply', order), came('apply', order));
+  expect(lostIn({ ...foldRun(lines), proof: { at: '', findings: [] } })).toEqual(lost);
+});
