@@ -175,3 +175,12 @@ it.each([
   const planned = await planIn(kubeApply, { path: 'm', namespace: 'shop', only: [word] }, world);
   expect(planned).toMatchObject({ items: keys.map((key) => ({ key })) });
 });
+
+it('lets a person leave out a member whose PersistentVolume somebody wrote after the incident start', async () => {
+  const old = pvObject({ name: 'old', claim: 'shop/orders-2', phase: 'Bound' });
+  const late = secondLife('orders-1');
+  const byHand = { ...late, metadata: { ...late.metadata, name: 'by-hand' } };
+  expect(await plan(CLUSTER, [claim(2), old, byHand], SINCE)).toMatchObject({
+    guards: [{ name: 'member', object: 'shop/orders-1', overridable: true }],
+  });
+});
