@@ -72,6 +72,9 @@ export interface MissingPermission {
 /** The reason of a missing permission begins so where its review has failed. Nobody has refused it. */
 export const NOT_ASKED = 'cannot be asked: ';
 
+/** The reason where no right is missing, but a CustomResourceDefinition. */
+export const NOT_SERVED = 'the cluster does not serve that kind. Install its definition and its operator first';
+
 /** The Lease `drctl` in kube-system, which keeps runs apart that are kept in different places: in no count and no digest. */
 export interface PlannedLease {
   /** `unavailable`: not permitted, or not served; then only the store keeps a second run away. */

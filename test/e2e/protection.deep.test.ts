@@ -117,7 +117,7 @@ test('a kind that the cluster does not serve keeps nothing from being protected'
   );
   const ran = await place.run([...RUN, '--yes', '--param', `manifests=${folder}`]);
   assertCode(ran, 7);
-  expect(ran.stdout).toContain('serves no Cluster');
+  expect(ran.stdout).toContain('does not serve that kind');
   expect(writtenKinds()).toEqual(['persistentvolumes']);
 });
 

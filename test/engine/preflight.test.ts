@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { missingPermissions } from '../../src/engine/planning/preflight.ts';
 import { DrctlError } from '../../src/model/errors.ts';
 import type { Change } from '../../src/model/change.ts';
-import { changesOf, type PlannedPhase } from '../../src/model/plan.ts';
+import { changesOf, NOT_SERVED, type PlannedPhase } from '../../src/model/plan.ts';
 import type { ChangeKind, Permission } from '../../src/ports/change-kind.ts';
 import type { CloudWrite } from '../../src/ports/disks.ts';
 import type { AccessQuery, KubeReader, KubeResource, ReadWorld } from '../../src/ports/read-world.ts';
@@ -66,7 +66,10 @@ describe('what a cluster allows', () => {
     const create = (apiVersion: string, kind: string, name: string) => kube({ verb: 'create', apiVersion, kind, name });
     const define = [create('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'probes.watch.example')];
     const use = [create('watch.example/v1', 'Probe', 'db'), create('other.example/v1', 'Alarm', 'db')];
-    expect(await at.missing({ define, use })).toMatchObject([{ permission: 'create Alarm db' }]);
+    const patch = kube({ verb: 'patch', apiVersion: 'other.example/v1', kind: 'Alarm' });
+    expect(await at.missing({ define, use: [...use, patch] })).toEqual([
+      { step: 'use', permission: 'use Alarm of other.example/v1', reason: NOT_SERVED },
+    ]);
   });
 
   it.each([
@@ -204,7 +207,7 @@ class Rights {
         get: never,
         list: never,
         facts: never,
-        resource: () => Promise.resolve(undefined),
+        resource: (apiVersion: string) => Promise.resolve(apiVersion.includes('.example') ? undefined : {}),
         dryRun: never,
         access,
       }),

@@ -4,6 +4,7 @@ import type { Question } from '../../src/model/question.ts';
 import { planUndo } from '../../src/engine/steps/undo-step.ts';
 import { runUndo } from '../../src/engine/runs/undo.ts';
 import { Crashing, Dead } from '../crash/crashing.ts';
+import type { KubeResource } from '../../src/ports/read-world.ts';
 import { Bench, boxCheck, runbookOf, type DriveOptions } from './world/bench.ts';
 import { answers } from './world/host.ts';
 import { TOY_KINDS } from './world/toy-kinds.ts';
@@ -275,7 +276,8 @@ describe('an undo without the permission', () => {
     const request = bench.request({});
     const reader = request.world.kube('cluster');
     const access = () => Promise.resolve({ allowed: false, reason: 'no rule allows it' });
-    const world = { ...request.world, kube: () => ({ ...reader, access }) };
+    const resource = () => Promise.resolve({ kind: 'Box' } as KubeResource);
+    const world = { ...request.world, kube: () => ({ ...reader, access, resource }) };
     const result = await undo(bench, 'a', { wrap: (parts) => ({ ...parts, world }) });
     expect(result).toMatchObject({
       outcome: 'refused',

@@ -278,7 +278,8 @@ function nothingMeant(
   const none = `namespace ${argocdNamespace} has no Application, and no application controller runs there: is Argo CD in another one?`;
   return {
     effect: 'blocked',
-    because: all.length === 0 ? none : `none of the ${all.length} Applications is meant: nothing would be stopped`,
+    because:
+      all.length === 0 ? none : `this step selects no Application, of ${all.length} in all: nothing would be stopped`,
     next: [SEE_APPLICATIONS, ...(all.length === 0 ? [IF_ARGOCD_IS_GONE] : [])],
   };
 }

@@ -192,7 +192,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   )
     return {
       effect: 'blocked',
-      because: `none of the ${survey.all.length} Applications is meant`,
+      because: `this step selects no Application, of ${survey.all.length} in all`,
       next: [SEE_APPLICATIONS, ...(survey.all.length === 0 ? [IF_ARGOCD_IS_GONE] : [])],
     };
   const evidence = [previewOf(applications), ...differingIn(applications)];

@@ -194,7 +194,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
 
 function takenText(taken: number, restored: number): string {
   const parts = [
-    ...(taken > 0 ? [`each of ${taken} volumes on EC2 has its snapshot of this step`] : []),
+    ...(taken > 0 ? [`this step has a snapshot of ${counted(taken, 'volume')} on EC2`] : []),
     ...(restored > 0
       ? [`no snapshot is taken of ${counted(restored, 'volume')} that a restore has made since the incident start`]
       : []),

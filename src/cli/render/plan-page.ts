@@ -4,7 +4,16 @@ import { isTask, worstRisk } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
-import { NOT_ASKED, changesOf, isOpen, stepsOf, warningOf, type Plan, type PlannedStep } from '../../model/plan.ts';
+import {
+  NOT_ASKED,
+  NOT_SERVED,
+  changesOf,
+  isOpen,
+  stepsOf,
+  warningOf,
+  type Plan,
+  type PlannedStep,
+} from '../../model/plan.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { sentence } from './sentence.ts';
 import { labelOfTarget, leaseText, minuteText, placeText } from './words.ts';
@@ -113,7 +122,7 @@ function blockedTexts({ missing }: Plan, steps: readonly PlannedStep[]): string[
       missing.map(({ permission, reason }) =>
         reason.startsWith(NOT_ASKED)
           ? `Whether you may ${permission} ${reason}`
-          : `You may not ${permission}: ${reason}`,
+          : `${reason === NOT_SERVED ? 'drctl cannot' : 'You may not'} ${permission}: ${reason}`,
       ),
     ),
   ];

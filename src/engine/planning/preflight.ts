@@ -3,7 +3,14 @@ import { textAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { messageOf } from '../../model/errors.ts';
 import { groupOf } from '../../model/object-ref.ts';
-import { changesOf, NOT_ASKED, stepsOf, type MissingPermission, type PlannedPhase } from '../../model/plan.ts';
+import {
+  changesOf,
+  NOT_ASKED,
+  NOT_SERVED,
+  stepsOf,
+  type MissingPermission,
+  type PlannedPhase,
+} from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
 import { resourcesOf } from '../../ports/disks.ts';
 import { type AccessQuery, isTooSlow, isUnanswered, type ReadWorld } from '../../ports/read-world.ts';
@@ -40,38 +47,53 @@ export async function missingPermissions(
   const found = await Promise.all(
     groupsOf(phases, kinds, ways).map(async (group): Promise<MissingPermission | undefined> => {
       const finding = await judge(group, ask);
-      if (finding && (await isToBeDefined(group, phases, world))) return undefined;
-      return finding && { step: group.step, ...finding, reason: finding.reason.replace(/\.(?=$|,| \()/, '') };
+      if (!finding) return undefined;
+      const [{ step }, [first]] = [group, group.every];
+      if (first.endpoint === 'aws' || (await isServed(first.endpoint, first.access, world)))
+        return { step, ...finding, reason: finding.reason.replace(/\.(?=$|,| \()/, '') };
+      if (isToBeDefined(first.endpoint, first.access, phases)) return undefined;
+      return { step, permission: `use ${first.access.kind} of ${first.access.apiVersion}`, reason: NOT_SERVED };
     }),
   );
-  return found.filter((one) => one !== undefined);
+  // a kind that is not served is named once, whatever the verbs
+  return found
+    .filter((one) => one !== undefined)
+    .filter((one, at, all) => one.reason !== NOT_SERVED || at === all.findIndex((other) => isSame(one, other)));
+}
+
+function isSame(one: MissingPermission, other: MissingPermission): boolean {
+  return one.step === other.step && one.permission === other.permission;
+}
+
+type Endpoint = Exclude<Permission['endpoint'], 'aws'>;
+
+/** Where the API does not answer, the kind counts as served: the failed review is then the reason. */
+function isServed(endpoint: Endpoint, { apiVersion, kind }: AccessQuery, world: ReadWorld): Promise<boolean> {
+  return world
+    .kube(endpoint)
+    .resource(apiVersion, kind)
+    .then(
+      (served) => served !== undefined,
+      () => true,
+    );
 }
 
 /**
- * The API does not serve the kind yet, and the plan makes its definition; or only a check reads it, which waits for whoever brings it.
+ * The plan makes the definition of the kind; or only a check reads it, which waits for whoever brings it.
  * If the right for it is missing, that stops its step later.
  */
-async function isToBeDefined(
-  { every: [first] }: Group,
+function isToBeDefined(
+  endpoint: Endpoint,
+  { apiVersion, kind, verb }: AccessQuery,
   phases: readonly PlannedPhase[],
-  world: ReadWorld,
-): Promise<boolean> {
-  if (first.endpoint === 'aws') return false;
-  const { apiVersion, kind, verb } = first.access;
+): boolean {
   const isDefinition = ({ object, after }: Change): boolean =>
     object.kind === 'CustomResourceDefinition' &&
-    object.endpoint === first.endpoint &&
+    object.endpoint === endpoint &&
     object.name.replace(/^[^.]*\./, '') === groupOf(apiVersion) &&
     (textAt(after, 'spec', 'names', 'kind') ?? kind) === kind;
   const isMade = stepsOf({ phases }).some((step) => [...changesOf(step), ...(step.foreseen ?? [])].some(isDefinition));
-  if (!isMade && verb !== 'get' && verb !== 'list') return false;
-  return world
-    .kube(first.endpoint)
-    .resource(apiVersion, kind)
-    .then(
-      (served) => served === undefined,
-      () => false,
-    );
+  return isMade || verb === 'get' || verb === 'list';
 }
 
 /**
