@@ -207,7 +207,8 @@ class Rights {
         get: never,
         list: never,
         facts: never,
-        resource: (apiVersion: string) => Promise.resolve(apiVersion.includes('.example') ? undefined : {}),
+        resource: (apiVersion: string) =>
+          Promise.resolve(apiVersion.includes('.example') ? undefined : ({} as KubeResource)),
         dryRun: never,
         access,
       }),
