@@ -140,7 +140,7 @@ phases:
         with:
           instruction: >-
             Read one known record of each StatefulSet in ${{ params.namespaces.join(", ") }}, and compare it with what you know from
-            before the outage. If one is wrong or missing, answer no: nothing else starts
+            before the outage. If one is wrong or missing, answer no: drctl then starts nothing more
           evidence: ['What you read, and when it was written']
           ifNo: |-
             If data is wrong or missing, keep the run paused. drctl has deleted no disk.

@@ -69,8 +69,11 @@ export function stepAfter(before: StepState, line: JournalLine): StepState {
         ...(event.output !== undefined && { output: event.output }),
       };
     }
-    case 'step.noticed':
-      return event.isLost ? { ...before, lost: event.because } : before;
+    case 'step.noticed': {
+      const { lost: _, ...withoutLoss } = before;
+      if (event.isLost === undefined) return before;
+      return event.isLost ? { ...before, lost: event.because } : withoutLoss;
+    }
     case 'step.regressed':
       return { ...before, regressed: event.because };
     default:

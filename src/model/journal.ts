@@ -89,8 +89,8 @@ export type JournalEvent =
       readonly lost?: string;
       readonly output?: Json;
     }
-  /** What somebody else did beside a step that still holds. With `isLost`, it replaces what the step has told as lost. */
-  | { readonly type: 'step.noticed'; readonly step: string; readonly because: string; readonly isLost?: true }
+  /** What somebody else did beside a step that still holds. With `isLost: true`, it replaces what the step has told as lost; `false` takes that back. */
+  | { readonly type: 'step.noticed'; readonly step: string; readonly because: string; readonly isLost?: boolean }
   | { readonly type: 'step.regressed'; readonly step: string; readonly because: string };
 
 export interface RunOpened extends Told {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { foldRun } from '../../src/journal/fold.ts';
 import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
 
@@ -40,4 +41,16 @@ test.each([
     event.type === 'question.asked' && event.question.kind === 'task' ? event.question.step : [],
   );
   expect(asked).toEqual(['early', ...Array<string>(times).fill('look')]);
+});
+
+test.each([
+  [{ 'boxes/b': 'other' }, undefined],
+  [undefined, 'a day is lost'],
+])('a step without Changes no longer tells of its loss, at a resume with the choices %j', async (choices, lost) => {
+  const bench = new Bench(runbookOf({ p: { a: { with: { boxes: {} } }, b: { gate } } }));
+  bench.world.set('thief', {});
+  await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
+  bench.world.boxes.delete('thief');
+  await bench.resume({ ...(choices && { choices }) });
+  expect(foldRun(bench.place.runs.get('run-1')?.lines ?? []).steps['a']?.lost).toBe(lost);
 });

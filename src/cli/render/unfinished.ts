@@ -64,7 +64,8 @@ function wasTried({ changes }: StepState): boolean {
 }
 
 function isHalfDone(step: StepState): boolean {
-  return !hasEnded(step) && doneChanges(step).length + lostChanges(step).length > 0;
+  // a to-do that is asked again is open, and not done in part
+  return !hasEnded(step) && doneChanges(step).filter((one) => !isTask(one)).length + lostChanges(step).length > 0;
 }
 
 /** A question that waits is listed by itself. A to-do that was answered while no process ran is done: the next one writes it down. */

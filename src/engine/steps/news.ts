@@ -21,7 +21,19 @@ export async function tellNewLoss(
   { id: step, effect, lost }: PlannedStep,
   { host, recorder }: Pick<RunContext, 'host' | 'recorder'>,
 ): Promise<void> {
-  if (effect !== 'satisfied' || lost === undefined || lost === recorder.state.steps[step]?.lost) return;
+  const state = recorder.state.steps[step];
+  if (effect !== 'satisfied' || lost === state?.lost) return;
+  if (lost === undefined) {
+    // what a step has lost by its own Changes stays lost
+    if (state?.changes.length !== 0 || !isChosenSince(state.endedSeq ?? 0, recorder)) return;
+    const because = `after another choice, this is no longer so: ${state.lost ?? ''}`;
+    await recorder.record({ type: 'step.noticed', step, because, isLost: false });
+    return;
+  }
   host.tell({ code: 'warning', level: 'warning', step, data: { because: lost } });
   await recorder.record({ type: 'step.noticed', step, because: lost, isLost: true });
+}
+
+function isChosenSince(ended: number, recorder: RunContext['recorder']): boolean {
+  return recorder.lines().some(({ seq, event }) => seq > ended && 'told' in event && event.told?.choices !== undefined);
 }

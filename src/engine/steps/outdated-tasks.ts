@@ -6,22 +6,26 @@ import { stepsBefore } from '../planning/steps-before.ts';
 import type { RunContext } from './run-context.ts';
 import { doneChangesOf } from './verdict.ts';
 
+type Parts = Pick<RunContext, 'recorder' | 'runbook' | 'planning'>;
+
 /**
  * The to-dos of this step that were done before an earlier step put other data in place, as after a corrected `--choose`. What a person has
  * looked at then is no longer there. So they do not count, and are asked again.
  */
-export function outdatedTasks(
-  instance: Instance,
-  { recorder, runbook, planning }: Pick<RunContext, 'recorder' | 'runbook' | 'planning'>,
-): ChangeState[] {
-  const tasks = doneChangesOf(instance, { recorder }).filter(({ begun }) => isTask(begun.change));
-  if (tasks.length === 0) return [];
-  const before = stepsBefore(instance.step, runbook.phases);
+export function outdatedTasks(instance: Instance, context: Parts): ChangeState[] {
+  const tasks = doneChangesOf(instance, context).filter(({ begun }) => isTask(begun.change));
+  const placed = tasks.length === 0 ? 0 : dataPlacedAt(instance, context);
+  return tasks.filter(({ seq }) => seq < placed);
+}
+
+/** The line of the journal at which a step before this one has last put data in place; 0 where none has. */
+export function dataPlacedAt({ step }: Instance, { recorder, runbook, planning }: Parts): number {
+  const before = stepsBefore(step, runbook.phases);
   const recovering = runbook.phases
     .flatMap(({ steps }) => steps)
     .filter(({ id, uses }) => before.has(id) && actionOf(planning.catalogue, uses).recovers !== undefined);
   const written = Object.values(recorder.state.steps)
-    .filter(({ id }) => recovering.some((step) => step.id === baseOf(id)))
+    .filter(({ id }) => recovering.some((one) => one.id === baseOf(id)))
     .map(({ changes }) => changes.at(-1)?.seq ?? 0);
-  return tasks.filter(({ seq }) => seq < Math.max(...written));
+  return Math.max(0, ...written);
 }

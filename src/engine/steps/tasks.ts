@@ -6,7 +6,7 @@ import { withRunNamed } from '../../model/short-run.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { asTyped } from '../planning/look.ts';
-import { outdatedTasks } from './outdated-tasks.ts';
+import { dataPlacedAt, outdatedTasks } from './outdated-tasks.ts';
 import { scaleText } from '../questions/follows.ts';
 
 /** Asks for each task in order; "done" is journaled like any other effect. False: not done, the run drains or comes back. */
@@ -50,6 +50,8 @@ const NOT_NOW: Choice = {
   pauses: true,
 };
 
+const AGAIN = '\nThis was done before, but other data is in place now. What later steps have started still runs';
+
 const PAUSES_NOW = 'Not yet. The run pauses now, because the next step needs this';
 
 /** "Not yet" to what no step waits for leaves it open; later it pauses the run. */
@@ -64,14 +66,15 @@ async function doneBy(
   const before = context.due.neededFor(step);
   const instruction = textOf(change, 'instruction', context.recorder.run) ?? change.object.name;
   const ifNo = textOf(change, 'ifNo', context.recorder.run);
-  // the earlier answer does not stand for a to-do that is asked again
-  const round = outdatedTasks(instance, context).length;
+  // an answer counts only for the data that was in place when it was given
+  const data = dataPlacedAt(instance, context);
+  const again = outdatedTasks(instance, context).length === 0 ? '' : AGAIN;
   for (;;) {
     const answer = await context.asker.ask({
       kind: 'task',
       planned,
-      about: { step: instance.id, after: change.after, ...(round > 0 && { round }) },
-      text: `${instruction}${neededText(before)}`,
+      about: { step: instance.id, after: change.after, ...(data > 0 && { data }) },
+      text: `${instruction}${again}${neededText(before)}`,
       choices: [
         DONE,
         mayWait

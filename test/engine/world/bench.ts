@@ -144,7 +144,7 @@ export class Bench {
       run: options.run ?? 'run-1',
       takeOver: options.takeOver ?? false,
       manifests: options.manifests ?? {},
-      ...(options.choices && { choices: options.choices }),
+      ...(options.choices && { choices: options.choices, told: { choices: options.choices } }),
       differences: options.differences ?? [],
       ...(options.because !== undefined && { because: options.because }),
     });
