@@ -111,7 +111,7 @@ function newVerdict({ cloud }: OwnVolume, restore: string | undefined): string {
   if (cloud?.clonedFrom !== undefined) return `it is a clone of ${cloud.clonedFrom}. If that had the data`;
   return restore === undefined
     ? 'not the volume with the data; if it is right after all'
-    : `it has old data only if restore ${restore} of Velero has filled it. If that is so`;
+    : `it has old data only if restore ${restore} of Velero has filled it, and drctl has not seen that. See whether it has failed (velero restore describe ${restore} --details). If the data is there`;
 }
 
 /** Unless the manifests say that it was on this very volume. */

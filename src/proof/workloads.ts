@@ -240,7 +240,7 @@ export function workloadFindings(
   const isIdle = workloads.length > 0 && wanted === 0 && missing.length + found.length + unsure.length === 0;
   const nothing: Finding = {
     state: 'unseen',
-    text: `Nothing runs in ${namespace}: each of its ${workloads.length} workloads has 0 replicas, and so have the manifests. Is that right?`,
+    text: `Nothing runs in ${namespace}: each workload has 0 replicas, and no manifest says otherwise. Is that right?`,
     look: `kubectl get statefulsets,deployments -n ${namespace}`,
   };
   const orphans = others.filter(isOrphan).map((pod) => orphanFinding(pod, namespace));

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { createObject } from '../../changes/index.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { isDisk } from '../../inventory/volume-handle.ts';
 import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
@@ -75,8 +77,8 @@ export const veleroBackup = defineAction<ReadWorld, Input, Seen>({
       worst: 'safe',
     }),
     // What it only looks at: a step before it that gives the storage back, or makes the namespace, decides whether it may go.
-    ...['BackupStorageLocation', 'Namespace', 'PersistentVolumeClaim', 'PodVolumeBackup'].flatMap((kind) =>
-      onEitherCluster({ verbs: [], kinds: [kind], atMost: 0, worst: 'safe' }),
+    ...['BackupStorageLocation', 'Namespace', 'PersistentVolume', 'PersistentVolumeClaim', 'PodVolumeBackup'].flatMap(
+      (kind) => onEitherCluster({ verbs: [], kinds: [kind], atMost: 0, worst: 'safe' }),
     ),
   ],
   observe,
@@ -116,17 +118,25 @@ async function uncopiedClaims(given: Input, backup: KubeObject, kube: KubeReader
   const claims = places.includes('*')
     ? await kube.list('v1', 'PersistentVolumeClaim')
     : (await Promise.all(places.map((place) => kube.list('v1', 'PersistentVolumeClaim', { namespace: place })))).flat();
-  // Velero says of each file-system backup which claim it is of (velero, pkg/podvolume/backupper.go)
-  const filed = new Set(files.map((one) => textAt(one, 'spec', 'tags', 'pvc-uid')));
-  const isFiled = ({ metadata }: KubeObject): boolean => filed.has(metadata.uid) || filed.has(undefined);
+  // Velero names the claim of each file-system backup. One without a claim is of an emptyDir (velero, pkg/podvolume/backupper.go)
+  const filed = new Set(
+    files.flatMap((one) => textAt(one, 'spec', 'tags', 'pvc-uid') ?? one.metadata.labels?.['velero.io/pvc-uid'] ?? []),
+  );
+  const isFiled = ({ metadata: { uid = '' } }: KubeObject): boolean => filed.has(uid);
   const begun = Date.parse(textAt(backup, 'status', 'startTimestamp') ?? '');
   // looked at again later, there may be more of them
   const isLater = ({ metadata }: KubeObject): boolean => Date.parse(metadata.creationTimestamp ?? '') > begun;
   const rest = claims.filter(
     (claim) => textAt(claim, 'status', 'phase') === 'Bound' && !isFiled(claim) && !isLater(claim),
   );
-  // which of them have a snapshot, Velero does not say on its objects
-  return triedOf(backup) >= rest.length ? [] : rest.map(labelOf);
+  // A backup of all namespaces also takes snapshots of disks that no claim has. Which volumes have one, Velero does not say on its objects.
+  const volumes = places.includes('*') ? await kube.list('v1', 'PersistentVolume') : [];
+  const loose = volumes
+    .filter((one) => !isLater(one))
+    .map(pvFactsOf)
+    .filter((pv) => pv.phase !== 'Bound' && isDisk(pv));
+  const ofNoClaim = Math.min(loose.length, sum(backup, 'volumeSnapshotsAttempted'));
+  return triedOf(backup) - ofNoClaim >= rest.length ? [] : rest.map(labelOf);
 }
 
 function labelOf({ metadata }: KubeObject): string {
@@ -215,7 +225,7 @@ function following(
     ]);
   if (uncopied.length > 0)
     return blocked(
-      `backup ${name} is Completed, and has ${triedOf(backup) === 0 ? 'no copy' : `only ${triedOf(backup)}`} of the volumes of ${uncopied.slice(0, 3).join(', ')}${uncopied.length > 3 ? ` and ${uncopied.length - 3} more` : ''}`,
+      `backup ${name} is Completed, and has ${triedOf(backup) === 0 ? 'no copy' : 'too few copies'} of the volumes of ${uncopied.slice(0, 3).join(', ')}${uncopied.length > 3 ? ` and ${uncopied.length - 3} more` : ''}`,
       ['take another copy of them (ebs/snapshot, a file-system backup), or say snapshotVolumes: false'],
     );
   if (phase === 'Completed' && backup.metadata.deletionTimestamp === undefined)
@@ -268,7 +278,7 @@ function contentsOf(backup: KubeObject): string {
     `begun ${textAt(backup, 'status', 'startTimestamp') ?? '?'}`,
     `${numberAt(backup, 'status', 'progress', 'itemsBackedUp') ?? '?'} objects`,
     tried === 0 ? 'no volume snapshots' : `${taken} of ${tried} volume snapshots`,
-    ...(warnings > 0 ? [`${warnings} warnings`] : []),
+    ...(warnings > 0 ? [counted(warnings, 'warning')] : []),
     `kept until ${textAt(backup, 'status', 'expiration') ?? '?'}`,
   ].join(', ');
 }

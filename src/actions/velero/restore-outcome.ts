@@ -23,6 +23,9 @@ interface Looked {
 /** Velero begins a restore within moments. After this time, in milliseconds, its pod is worth a look. */
 const IDLE_AFTER = 10_000;
 
+const WITHOUT_IT =
+  'if no backup has that data, and you go on without it, answer this question with skip. The last look then names the claim, and you can accept that';
+
 const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidation']);
 
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
@@ -51,7 +54,7 @@ export function outcomeOf(
     return {
       effect: 'blocked',
       because: `restore ${name} is ${phase}, and ${without.join(', and ')}: its data did not come back`,
-      next: [...retryLines(name, veleroNamespace), ...deadVolumeLines(namespace, claims)],
+      next: [...retryLines(name, veleroNamespace), ...deadVolumeLines(namespace, claims), WITHOUT_IT],
     };
   const lacking = [
     ...missing,

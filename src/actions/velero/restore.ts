@@ -219,7 +219,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
     fromAnother(given, seen, situation) ??
     uselessBackup(given, seen, situation) ??
     againstChoice(given, seen.claims, missing, situation);
-  const found = refused ?? withUnusedBackup(planned(given, seen, situation), seen, situation);
+  const found = refused ?? withUnusedBackup(planned(given, seen, situation), given, seen, situation);
   const isGoing = namespaceStateOf(seen.place).terminating || seen.leaving.length > 0;
   const isSaved = isGoing && oldSurvivors(given, seen, situation).length > 0;
   const isUsed = !isSaved && isNeeded(found, seen, expectedClaims(given));

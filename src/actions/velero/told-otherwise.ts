@@ -4,6 +4,7 @@ import type { Planned, Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { backupNameOf, isLabelOf } from '../../inventory/backup-label.ts';
+import type { Input } from './restore-input.ts';
 import { forgetLine, hasEnded } from './restore-outcome.ts';
 import type { RestoredClaim } from './restored-claims.ts';
 
@@ -122,8 +123,20 @@ export function againstChoice(
 }
 
 /** Where the step has nothing to do: a backup that a person has named, and that nobody has restored. */
-export function withUnusedBackup(planned: Planned, { restore, claims }: Restored, { backup }: Situation): Planned {
+export function withUnusedBackup(
+  planned: Planned,
+  { volumes }: Pick<Input, 'volumes'>,
+  { restore, claims }: Restored,
+  { backup }: Situation,
+): Planned {
   if (planned.effect !== 'satisfied' || backup === undefined || restore) return planned;
   if (claims.some((one) => one.backup !== undefined)) return planned;
+  // a StatefulSet that a person has stopped for a new try is there, and tells of no claim
+  if (volumes === 'restore-data' && claims.length === 0)
+    return {
+      effect: 'blocked',
+      because: `backup ${backup} would not be restored: each object that the step expects is there, and none of them has a claim`,
+      next: ['add the claims to `expect` in the step, and resume with --accept-definition --because "…"'],
+    };
   return { ...planned, ...mindOf(planned.mind, `backup ${backup} was not restored: all that is expected is there`) };
 }
