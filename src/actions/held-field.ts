@@ -136,7 +136,7 @@ export function heldAgain(held: readonly Held[]): string | undefined {
 }
 
 /** Undefined where drctl does not hold it. On the target's own cluster a note without a mark is the target's. */
-function holdersOfHeld({ annotations }: Held, situation: Situation): ReturnType<typeof holdersOf> | undefined {
+export function holdersOfHeld({ annotations }: Held, situation: Situation): ReturnType<typeof holdersOf> | undefined {
   const text = annotations[HELD];
   if (text === undefined) return undefined;
   const { by } = noteOf(text);

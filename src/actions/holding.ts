@@ -135,15 +135,23 @@ export function stoppedFor(held: readonly Annotations[], whose: Whose): string {
     : `; stopped for ${names.join(', ')}: go on only if nothing is recovered there any more`;
 }
 
-/**
- * The namespace of the run, and all of this cluster for which these objects were stopped. One whose run has let go counts too: while others held
- * the object, nobody looked whether that namespace was recovered.
- */
-export function namespacesAtStake(held: readonly { readonly annotations: Annotations }[], whose: Whose): string[] {
+/** What a run gives up when it lets go of something. */
+export interface Stake {
+  /** The namespace of the run, and those for which the marks were set that it takes away. */
+  readonly atStake: readonly string[];
+  /** When the first of these marks was set, in ms since 1970. The incident start was before that. */
+  readonly stoppedAt?: number;
+}
+
+export function stakeIn(held: readonly { readonly annotations: Annotations }[], whose: Whose): Stake {
   const marks = held.flatMap(({ annotations }) =>
-    ofCluster({ ...holdMarksIn(annotations), ...releasedMarksIn(annotations) }, whose),
+    ownKeys(annotations, whose).flatMap((key) => holdMarksIn(annotations)[key] ?? []),
   );
-  return [...new Set([whose.about ?? [], ...marks.map(([, mark]) => mark.for ?? [])].flat())].toSorted();
+  const times = marks.map(({ at = '' }) => Date.parse(at)).filter((time) => !Number.isNaN(time));
+  return {
+    atStake: [...new Set([whose.about ?? [], ...marks.map((mark) => mark.for ?? [])].flat())].toSorted(),
+    ...(times.length > 0 && { stoppedAt: times.reduce((a, b) => Math.min(a, b)) }),
+  };
 }
 
 /** The other namespaces of this cluster for which any of these objects stays stopped. */

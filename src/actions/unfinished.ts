@@ -1,11 +1,15 @@
 import { claimFactsOf } from '../inventory/claim.ts';
 import { isThere, snapshotsOfNamespace } from '../inventory/disks.ts';
-import { LATELY, recentFrom } from '../inventory/lately.ts';
+import { textAt } from '../inventory/fields.ts';
+import { lastFileBackups } from '../inventory/file-backups.ts';
+import { isReleasedSince, recentFrom } from '../inventory/lately.ts';
 import { isNewer } from '../inventory/new-volumes.ts';
 import { notedClaimOf, protectorNote } from '../inventory/noted-disks.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, straysIn, taggedDisks, withOwners } from '../inventory/strays.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
+import { csiObjects } from '../inventory/volume-snapshots.ts';
 import { setFactsOf, type SetFacts } from '../inventory/workloads.ts';
 import type { Guard, Situation } from '../model/action.ts';
 import { counted } from '../model/counted.ts';
@@ -14,25 +18,31 @@ import { isDrctlError } from '../model/errors.ts';
 import { HOLD_TAG, isHeldBy, STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudFilter, CloudVolume } from '../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
+import type { Stake } from './holding.ts';
 import { notedReplicas } from './members.ts';
 
 /** What is not ready for an Argo CD that acts by itself, in words, by namespace. */
 export type Unfinished = Readonly<Record<string, readonly string[]>>;
 
-interface Asking extends Pick<Situation, 'impactAt' | 'cluster' | 'target'> {
-  /** The namespaces for which the deployers were stopped, as `namespacesAtStake` gives them. They are looked at more closely. */
-  readonly atStake: readonly string[];
-}
+type Asking = Pick<Situation, 'impactAt' | 'cluster' | 'target'> & Stake;
+
+/** So many reasons stand in a sentence. */
+const NAMED = 3;
 
 const STOPPED = 'is stopped until its turn';
 
+interface TooEarly {
+  readonly guard: Guard;
+  readonly because: string;
+  readonly next: readonly string[];
+  readonly waiting: readonly string[];
+}
+
 /** Why something that deploys to these namespaces may not go on yet; undefined where it may. */
-export function tooEarlyFor(
-  name: string,
-  waiting: readonly string[],
-): { readonly guard: Guard; readonly because: string; readonly next: readonly string[] } | undefined {
+export function tooEarlyFor(name: string, waiting: readonly string[]): TooEarly | undefined {
   if (waiting.length === 0) return undefined;
-  const more = waiting.length > 1 ? ` (and ${counted(waiting.length - 1, 'more reason')})` : '';
+  // one override passes them all
+  const more = waiting.length > NAMED ? ` (and ${counted(waiting.length - NAMED, 'more reason')})` : '';
   const evidence = digestOf({ name: 'unfinished', found: [...waiting] });
   // as it can be typed
   const guard: Guard = { name: 'unfinished', object: name.replace(' ', '/'), evidence, overridable: true };
@@ -42,37 +52,50 @@ export function tooEarlyFor(
     : [
         'finish the recovery first, and start nothing by hand. Only one run works at a time. So if the recovery is another run, pause this one and end it with drctl abort. See what is not on its volume: drctl volumes',
       ];
-  return { guard, because: `too early for ${name}: ${waiting[0] ?? ''}${more}`, next };
+  return { guard, because: `too early for ${name}: ${waiting.slice(0, NAMED).join('; ')}${more}`, next, waiting };
+}
+
+/** What waits in the namespaces for which a deployer was stopped. It counts whatever the deployer lists now: the next commit can bring a namespace back. */
+export async function waitingAtStake(world: ReadWorld, asking: Asking): Promise<string[]> {
+  return Object.values(await unfinishedIn(world, asking.atStake, asking)).flat();
 }
 
 /**
- * Claims of any namespace whose volumes were released lately and wait for them: for what deploys nobody knows where, or makes
- * another deployer again. Claims of disks that this target has protected count too, and all that waits in the namespaces at stake.
+ * For what deploys nobody knows where, or makes another deployer again. First all that waits in the namespaces at stake. Then the claims of any
+ * namespace that have lost their volumes lately, and those of disks that this target has protected.
  */
-export async function waitingAnywhere(world: ReadWorld, situation: Asking): Promise<string[]> {
-  const { impactAt, atStake, target } = situation;
+export async function waitingAnywhere(world: ReadWorld, asking: Asking): Promise<string[]> {
+  const { impactAt, target } = asking;
   const kube = world.kube('cluster');
-  const since = impactAt === undefined ? targetTime(world) - LATELY : Date.parse(impactAt);
-  const [volumes, bound] = await Promise.all([
+  const [volumes, claims, own] = await Promise.all([
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
     kube.facts('v1', 'PersistentVolumeClaim', {}, claimFactsOf),
+    waitingAtStake(world, asking),
   ]);
-  const standing = new Set(bound.filter(({ phase }) => phase === 'Bound').map((one) => `${one.namespace}/${one.name}`));
-  const waiting = volumes.flatMap(({ claim, phase, phaseSince }) => {
-    const label = `${claim?.namespace ?? ''}/${claim?.name ?? ''}`;
-    const isLate = phaseSince === undefined || Date.parse(phaseSince) + 1_000 >= since;
-    return phase !== 'Bound' && claim && isLate && !standing.has(label) ? [notBack(label)] : [];
-  });
-  const used = new Set(
-    volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? (ec2VolumeIdOf(handle) ?? []) : [])),
-  );
-  const bare = (await cloudOf(world, { tagged: HOLD_TAG })).flatMap((disk) => {
-    if (!isHeldBy(target, disk.tags) || !isThere(disk) || used.has(disk.id)) return [];
-    const labels = [claimIn(disk), notedClaimOf(disk)].flatMap((one) => (one ? `${one.namespace}/${one.name}` : []));
-    return labels.filter((label) => !standing.has(label)).map(notBack);
-  });
-  const own = await unfinishedIn(world, atStake, situation);
-  return [...new Set([...waiting, ...bare, ...Object.values(own).flat()])];
+  const when = { now: latestStart(world, asking), ...(impactAt !== undefined && { since: impactAt }) };
+  const loose = volumes.filter((pv) => pv.phase !== 'Bound' && isReleasedSince(pv, when));
+  // where somebody has taken the claimRef off, the tags of the disk still name the claim
+  const freed = loose.flatMap(({ claim, handle }) => (claim ? [] : (ec2VolumeIdOf(handle) ?? [])));
+  const used = new Set(volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? ec2VolumeIdOf(handle) : [])));
+  const [free, marked] = await Promise.all([
+    freed.length === 0 ? [] : cloudOf(world, { ids: freed }),
+    cloudOf(world, { tagged: HOLD_TAG }),
+  ]);
+  const disks = [...free, ...marked.filter(({ tags }) => isHeldBy(target, tags))];
+  const owners = [
+    ...loose.map(({ claim }) => claim),
+    ...disks
+      .filter((disk) => isThere(disk) && !used.has(disk.id))
+      .flatMap((disk) => [claimIn(disk), notedClaimOf(disk)]),
+  ];
+  const standing = new Set(claims.flatMap((one) => (one.phase === 'Bound' ? `${one.namespace}/${one.name}` : [])));
+  const labels = owners.flatMap((one) => (one ? `${one.namespace}/${one.name}` : []));
+  return [...new Set([...own, ...labels.filter((label) => !standing.has(label)).map(notBack)])];
+}
+
+/** Where nobody has said the incident start, it was before the deployer was stopped. In ms since 1970. */
+function latestStart(world: ReadWorld, { stoppedAt = Infinity }: Asking): number {
+  return Math.min(stoppedAt, targetTime(world));
 }
 
 /** The volume is not named: it may be a new one, and a person could take it for the right one. */
@@ -113,11 +136,12 @@ export async function unfinishedIn(
     });
     // in a neighbour that still has claims, one that is gone was most likely deleted on purpose
     const isAtStake = situation.atStake.includes(namespace);
-    const place = { namespace, isAnyAge: isAtStake && bound.size === 0 };
+    const place = { namespace, isBare: isAtStake && bound.size === 0 };
     const away = isAtStake || bound.size === 0 ? await dataAway(place, volumes, world, situation) : [];
     const bare = strays.filter(({ pv, claim }) => !pv && claim.namespace === namespace && !bound.has(claim.name));
     waiting.push(...bare.map(({ claim, disk }) => notBack(`${namespace}/${claim.name}`) + othersNote(disk, situation)));
     waiting.push(...away.flatMap((name) => (bound.has(name) ? [] : notBack(`${namespace}/${name}`))));
+    if (place.isBare && waiting.length === 0) waiting.push(...(await namelessCopies(namespace, world)));
     const stopped = (kind: string, found: readonly SetFacts[]): string[] =>
       found.flatMap((set) =>
         notedReplicas(set) === undefined || set.replicas > 0 ? [] : [`${kind} ${namespace}/${set.name} ${STOPPED}`],
@@ -132,18 +156,21 @@ function othersNote(disk: CloudVolume, { target }: Asking): string {
   return notedClaimOf(disk) && !isHeldBy(target, disk.tags) ? `, if ${disk.id}${protectorNote(disk)} is its disk` : '';
 }
 
-/** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot is left. An old snapshot counts only with `isAnyAge`. */
+/** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot or a backup of its files is left. An old snapshot counts only with `isBare`: the namespace is at stake, and has no claim. */
 async function dataAway(
-  { namespace, isAnyAge }: { readonly namespace: string; readonly isAnyAge: boolean },
+  { namespace, isBare }: { readonly namespace: string; readonly isBare: boolean },
   volumes: readonly PvFacts[],
   world: ReadWorld,
-  { impactAt, cluster }: Pick<Situation, 'impactAt' | 'cluster'>,
+  asking: Asking,
 ): Promise<string[]> {
+  const { impactAt, cluster } = asking;
   const where = { endpoint: 'cluster', cluster } as const;
   const now = targetTime(world);
-  const [disks, snapshots] = await Promise.all([
+  const began = impactAt === undefined ? latestStart(world, asking) : Date.parse(impactAt);
+  const [disks, snapshots, files] = await Promise.all([
     taggedDisks([namespace], volumes, world, where),
     snapshotsOfNamespace(namespace, volumes, world, where),
+    unlessForbidden(lastFileBackups(namespace, began, world.kube('cluster')), new Map<string, string>()),
   ]);
   const there = new Set([
     ...disks.map(({ volume }) => volume.id),
@@ -151,14 +178,24 @@ async function dataAway(
   ]);
   // the snapshots of drctl do not tell when the backups ran
   const times = snapshots.flatMap(({ snapshot }) => (STEP_TAG in snapshot.tags ? [] : Date.parse(snapshot.startTime)));
-  const from = isAnyAge ? 0 : recentFrom(impactAt === undefined ? now : Date.parse(impactAt), times);
+  const from = isBare ? 0 : recentFrom(began, times);
   const left = snapshots.filter(
     ({ snapshot }) => !there.has(snapshot.volumeId) && Date.parse(snapshot.startTime) > from,
   );
   return [
     ...lentAmong(disks, { impactAt, now }).map(({ claim }) => claim.name),
     ...left.flatMap(({ snapshot }) => claimIn(snapshot)?.name ?? []),
+    ...[...files.keys()].filter((name) => !volumes.some(({ movedFrom }) => movedFrom === `${namespace}/${name}`)),
   ];
+}
+
+/** A VolumeSnapshot goes with its namespace, and was all that named the claim. Its content still names the namespace. */
+async function namelessCopies(namespace: string, world: ReadWorld): Promise<string[]> {
+  const objects = (await csiObjects(namespace, world.kube('cluster'))) ?? [];
+  const content = objects.find((one) => textAt(one, 'spec', 'volumeSnapshotRef', 'namespace') === namespace);
+  return content
+    ? [`namespace ${namespace} has no claim, and VolumeSnapshotContent ${content.metadata.name} is left of one`]
+    : [];
 }
 
 /** Released by the disaster, and made before it: not what was made too early and set aside since, nor what an earlier deletion left. */

@@ -1,5 +1,7 @@
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { textAt } from './fields.ts';
+import { backupTimesIn } from './file-restores.ts';
+import { LATELY, RECENT } from './lately.ts';
 
 /** By the `veleroLabel` of a backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
 export type CopiedFiles = ReadonlyMap<string, ReadonlySet<string>>;
@@ -28,6 +30,24 @@ export async function copiedFiles(
       new Set(all.flatMap(({ claim, isEmpty }) => (isEmpty ? [] : claim))),
     ]),
   );
+}
+
+/** By the name of a claim: the newest backup of its files, among those of the last days before `began`, in ms since 1970. */
+export async function lastFileBackups(
+  namespace: string,
+  began: number,
+  kube: KubeReader,
+): Promise<Map<string, string>> {
+  const files = await copiedFiles(namespace, kube);
+  if (files.size === 0) return new Map();
+  const endOf = await backupTimesIn(kube);
+  const before = [...files]
+    .map(([backup, names]) => ({ backup, names, time: Date.parse(endOf(undefined, backup) ?? '') }))
+    .filter(({ time }) => time <= began && time > began - LATELY - RECENT)
+    .toSorted((a, b) => a.time - b.time);
+  // the last one may have skipped a claim whose pod did not run
+  const recent = before.filter(({ time }) => time > (before.at(-1)?.time ?? 0) - RECENT);
+  return new Map(recent.flatMap(({ backup, names }) => [...names].map((name) => [name, backup] as const)));
 }
 
 function partOf(part: KubeObject, namespace: string): { backup: string; claim: string; isEmpty: boolean }[] {

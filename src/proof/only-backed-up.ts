@@ -1,6 +1,4 @@
-import { copiedFiles } from '../inventory/file-backups.ts';
-import { backupTimesIn } from '../inventory/file-restores.ts';
-import { LATELY, RECENT } from '../inventory/lately.ts';
+import { lastFileBackups } from '../inventory/file-backups.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
@@ -23,24 +21,14 @@ export function onlyBackedUp(place: Place, kube: KubeReader): Promise<Finding[]>
 }
 
 async function findingsOf({ namespace, claims, volumes, givenUp, since }: Place, kube: KubeReader): Promise<Finding[]> {
-  const files = await copiedFiles(namespace, kube);
-  if (files.size === 0) return [];
-  const [endOf, began] = [await backupTimesIn(kube), Date.parse(since)];
-  const before = [...files]
-    .map(([backup, names]) => ({ backup, names, time: Date.parse(endOf(undefined, backup) ?? '') }))
-    .filter(({ time }) => time <= began && time > began - LATELY - RECENT)
-    .toSorted((a, b) => a.time - b.time);
-  // the last one may have skipped a claim whose pod did not run
-  const recent = before.filter(({ time }) => time > (before.at(-1)?.time ?? 0) - RECENT);
-  const newest = new Map(
-    recent.flatMap(({ backup, names }) => [...names].map((name) => [`${namespace}/${name}`, backup] as const)),
-  );
+  const newest = await lastFileBackups(namespace, Date.parse(since), kube);
   const known = new Set([
     ...givenUp,
     ...claims.map(({ name }) => `${namespace}/${name}`),
     ...volumes.flatMap(({ claim, movedFrom }) => [claim && `${claim.namespace}/${claim.name}`, movedFrom]),
   ]);
   return [...newest]
+    .map(([name, backup]) => [`${namespace}/${name}`, backup] as const)
     .filter(([claim]) => !known.has(claim))
     .map(([claim, backup]) => ({
       state: 'unseen',

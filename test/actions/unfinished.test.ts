@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { unfinishedIn, waitingAnywhere } from '../../src/actions/unfinished.ts';
+import { tooEarlyFor, unfinishedIn, waitingAnywhere, waitingAtStake } from '../../src/actions/unfinished.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
+import { make } from '../consequences/objects.ts';
 import { claimObject, ec2Snapshot, ec2VolumeFor, pvObject, type PvOptions } from '../inventory/objects.ts';
 import { type Ec2Volume, type Still, stillWorld } from '../inventory/still-world.ts';
 
@@ -139,4 +140,60 @@ it.each([
     cluster,
   });
   expect(shop).toEqual(waits ? ['claim shop/db is not recovered yet'] : []);
+});
+
+describe('what else is left of a claim', () => {
+  const content = make('snapshot.storage.k8s.io/v1 VolumeSnapshotContent nightly', {
+    spec: { volumeSnapshotRef: { namespace: 'shop', name: 'gone' } },
+  });
+  const backedUp = (completionTimestamp: string) => {
+    const part = make('velero.io/v1 PodVolumeBackup velero/part', {
+      spec: { sourceNamespace: 'shop', sourcePVC: 'db' },
+      status: { phase: 'Completed' },
+    });
+    return [
+      make('velero.io/v1 Backup velero/nightly', {
+        status: { completionTimestamp, startTimestamp: completionTimestamp },
+      }),
+      { ...part, metadata: { ...part.metadata, labels: { 'velero.io/backup-name': 'nightly' } } },
+    ];
+  };
+
+  it('the content of a CSI snapshot counts while the namespace has no claim', async () => {
+    expect(await found({ objects: [content] })).toEqual([expect.stringContaining('VolumeSnapshotContent nightly')]);
+    expect(await found({ objects: [content, bound, claim] })).toEqual([]);
+  });
+
+  it('a backup of its files counts if it is of the last days', async () => {
+    expect(await found({ objects: backedUp('2026-11-20T03:00:00Z') })).toEqual(['claim shop/db is not recovered yet']);
+    expect(await found({ objects: backedUp('2026-09-01T03:00:00Z') })).toEqual([]);
+  });
+
+  it('without the incident start, a snapshot is recent by the time at which the deployer was stopped', async () => {
+    const [gone, living] = [ec2VolumeFor('vol-old', 'db'), ec2VolumeFor('vol-new', 'data-kafka-0')];
+    const snapshots = [
+      ec2Snapshot('snap-1', gone.id, { startTime: '2026-11-16T03:00:00Z', tags: gone.tags }),
+      ec2Snapshot('snap-2', living.id, { startTime: '2026-11-20T03:00:00Z', tags: living.tags }),
+    ];
+    const world = stillWorld({ objects: [bound, claim], snapshots });
+    const asking = { atStake: ['shop'], target: 'prod', cluster };
+    expect(await waitingAtStake(world, asking)).toEqual([]);
+    expect(await waitingAtStake(world, { ...asking, stoppedAt: Date.parse('2026-11-16T12:00:00Z') })).toHaveLength(1);
+  });
+});
+
+it.each([
+  ['half an hour before the incident start', old({ claim: 'blog/db', phaseSince: '2026-11-20T09:30:00Z' }), 'blog'],
+  ['and has lost its claimRef', old({ claim: undefined, phase: 'Available' }), 'shop'],
+])('anywhere, a volume counts that was released %s', async (_, pv, namespace) => {
+  const world = stillWorld({ objects: [pv], volumes: [ec2VolumeFor('vol-old', 'db')] });
+  expect(await waitingAnywhere(world, { impactAt: IMPACT, target: 'prod', atStake: [] })).toEqual([
+    `claim ${namespace}/db is not recovered yet`,
+  ]);
+});
+
+it('the reasons of the namespace at stake come first, and three are named', async () => {
+  const objects = ['a', 'b', 'c', 'shop'].map((name) => old({ name, handle: `vol-${name}`, claim: `${name}/db` }));
+  const waiting = await waitingAnywhere(stillWorld({ objects }), { target: 'prod', atStake: ['shop'] });
+  expect(tooEarlyFor('Flux', waiting)?.because).toMatch(/: claim shop\/db .*; claim a.*; claim b.*1 more reason/);
 });

@@ -115,11 +115,13 @@ async function asksBeforeResume(namespace: string, path: string): Promise<void> 
 }
 
 describe.skipIf(noFlux !== undefined)(`flux/reconciliation over the real Flux${because}`, () => {
-  // no driver deletes the volumes that earlier tests have released, and the question would name those first
+  // no driver deletes the volumes that earlier tests have released, and Flux would wait for their claims
   beforeEach(async () => {
     const { items } = await stage.client.expect<{ items: ReadObject[] }>('GET', VOLUMES);
-    for (const { metadata } of items)
-      await patch(`${VOLUMES}/${metadata.name}`, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    for (const { metadata } of items) {
+      await stage.client.request('DELETE', `${VOLUMES}/${metadata.name}`);
+      await stage.client.request('PATCH', `${VOLUMES}/${metadata.name}`, { metadata: { finalizers: null } }, MERGE);
+    }
   });
 
   test('asks before Flux goes on while a disk has policy Delete, and not once that is kept', async () => {

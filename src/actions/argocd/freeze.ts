@@ -19,8 +19,8 @@ import {
   stopSets,
   takeAutomation,
 } from './changes.ts';
+import { waitFor } from './freeze-waits.ts';
 import { type Pause, pauseFor, staleNoteItem, WAITS_FOR_PAUSE } from './circle.ts';
-import { unreadyText } from './controllers.ts';
 import { evidenceOf } from './freeze-evidence.ts';
 import { argoMarkOf, BY_LABEL, labelMarkOf } from './parents.ts';
 import { allGone, cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
@@ -333,10 +333,11 @@ const KEEPER = 'it deploys Argo CD itself, and would start the ApplicationSet co
 
 function applicationItem(
   one: ApplicationFacts,
-  { controller, controllerRuns, all, keepers }: ArgoSurvey,
+  survey: ArgoSurvey,
   held: string | undefined,
   situation: Situation,
 ): Item | undefined {
+  const { controllerRuns, all, keepers } = survey;
   const { endpoint } = situation;
   const key = keyOf(one.name);
   const urgent: Change[] = [
@@ -356,8 +357,8 @@ function applicationItem(
       ready: held === undefined ? changes.length : urgent.length,
       because: held ?? (keepers.includes(one.name) ? KEEPER : whyActive(one, all)),
     };
-  const wait = controllerRuns ? waitFor(one) : undefined;
-  return wait === undefined ? undefined : { key, changes, ready: 0, because: `${wait}${unreadyText(controller)}` };
+  const wait = waitFor(one, survey);
+  return wait === undefined ? undefined : { key, changes, ready: 0, because: wait };
 }
 
 /** It is frozen already: perhaps by another cluster, which may unfreeze it. */
@@ -373,19 +374,6 @@ function isRunning({ hasOperation, phase }: ApplicationFacts): boolean {
 
 function isQueued({ hasOperation, phase }: ApplicationFacts): boolean {
   return hasOperation && phase !== 'Running' && phase !== 'Terminating';
-}
-
-function waitFor(one: ApplicationFacts): string | undefined {
-  if (one.hasOperation && !isLeftRunning(one)) {
-    const window = one.message?.includes('sync window') === true;
-    const never = window
-      ? '; a sync window holds it, and before 3.5 Argo CD never ends such a one: open the window'
-      : '';
-    return `waits for its operation to end (${one.phase ?? 'not begun'}${never})`;
-  }
-  if (one.frozen !== undefined && one.refreshing && one.isRead && !one.skipped)
-    return 'waits for Argo CD to have looked at it since';
-  return undefined;
 }
 
 function whyActive(one: ApplicationFacts, all: readonly ApplicationFacts[]): string {

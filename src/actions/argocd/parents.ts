@@ -31,7 +31,7 @@ export function parentsOf({ object, name }: Named, all: readonly Named[]): strin
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
 }
 
-/** Deployers that it would make again. A Flux object counts if it is OutOfSync: that status does not tell a missing object from a changed one. */
+/** Deployers that it would make again. An ApplicationSet or a Flux object counts if it is OutOfSync: that status does not tell a missing object from a changed one. */
 export function missingBelow(object: KubeObject, all: readonly Named[]): string[] {
   const there = new Set(all.map((one) => one.object.metadata.name));
   return listAt(object, 'status', 'resources').flatMap((one) => {
@@ -39,7 +39,9 @@ export function missingBelow(object: KubeObject, all: readonly Named[]): string[
     const kind = textAt(one, 'kind');
     const differs = textAt(one, 'status') === 'OutOfSync' && fieldOf(one, 'requiresPruning') !== true;
     const isMissing =
-      kind === 'Application' ? !there.has(name ?? '') : differs && FLUX_DEPLOYERS.some((flux) => flux.kind === kind);
+      kind === 'Application'
+        ? !there.has(name ?? '')
+        : differs && (kind === 'ApplicationSet' || FLUX_DEPLOYERS.some((flux) => flux.kind === kind));
     return name !== undefined && isMissing ? [name] : [];
   });
 }

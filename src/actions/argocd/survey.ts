@@ -106,7 +106,7 @@ export interface ApplicationFacts {
   /** The Kustomization or HelmRelease of Flux that deploys it: `Kustomization flux-system/apps`. */
   readonly flux?: string;
   readonly parents: readonly string[];
-  /** Applications and deployers of Flux that it deploys, and that may be gone: a sync makes them again. */
+  /** Applications, their sets and deployers of Flux that it deploys, and that may be gone: a sync makes them again. */
   readonly missingBelow: readonly string[];
   readonly sync: string;
   /** Why Argo CD's last comparison says nothing; absent where it is good. */

@@ -27,6 +27,8 @@ export interface Reason {
   readonly guard: Guard;
   readonly because: string;
   readonly next: readonly string[];
+  /** Where it is too early: all that waits. */
+  readonly waiting?: readonly string[];
 }
 
 /** What was found, beside the Application that it was found of. */

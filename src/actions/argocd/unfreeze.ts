@@ -6,7 +6,7 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { leftStopped, namespacesAtStake, protectedBeside, stoppedFor, unheldText } from '../holding.ts';
+import { leftStopped, protectedBeside, stakeIn, stoppedFor, unheldText } from '../holding.ts';
 import { deletedSince } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
@@ -37,7 +37,7 @@ import {
   reasonsAgainst,
   rewritesChildren,
 } from './unfreeze-reasons.ts';
-import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
+import { tooEarlyFor, type Unfinished, unfinishedIn, waitingAnywhere, waitingAtStake } from '../unfinished.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
 
 const input = z.strictObject(scopeInput).refine(namesOneScope, ONE_SCOPE);
@@ -49,6 +49,8 @@ interface Seen {
   readonly survey?: ArgoSurvey;
   /** What stays off for others. */
   readonly mind?: string | undefined;
+  /** What waits where the freeze was meant to protect. It also counts where this run only lets go: another cluster cannot see it. */
+  readonly atStake: readonly string[];
   readonly unfinished: Unfinished;
   /** Claims of any namespace: for one that makes other Applications again, nobody knows where those deploy to. */
   readonly anywhere: readonly string[];
@@ -104,7 +106,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const now = targetTime(world);
   const ofHub = world.kube(situation.endpoint) === world.kube('argocd') ? undefined : AT_HUB;
   if (!(await isInstalled(world, situation)))
-    return { mind: ofHub, unfinished: {}, anywhere: [], blank: [], now, ...(only && { only }) };
+    return { mind: ofHub, atStake: [], unfinished: {}, anywhere: [], blank: [], now, ...(only && { only }) };
   const { survey, mind } = withoutStillNeeded(
     await surveyArgo(world.kube(situation.endpoint), given, situation),
     given.applications,
@@ -113,9 +115,10 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const back = survey.applications.filter((one) => isOursAlone(one) && one.cluster !== 'other');
   const namespaces = [...new Set([...back, ...rolledOut(survey)].flatMap((one) => placesOf(one, back)))].toSorted();
   const makesOthers = back.some(({ missingBelow }) => missingBelow.length > 0) || wakesEmptySet(survey);
-  const started = [...back, ...(survey.sets && startsSets(survey) ? [survey.sets] : [])];
-  const asking = { ...situation, atStake: namespacesAtStake(started, situation) };
-  const [unfinished, anywhere, blank] = await Promise.all([
+  const ours = [...survey.applications, survey.sets ?? []].flat().filter(({ holders }) => holders?.ours);
+  const asking = { ...situation, ...stakeIn(ours, situation) };
+  const [atStake, unfinished, anywhere, blank] = await Promise.all([
+    given.all && ours.length > 0 ? waitingAtStake(world, asking) : [],
     unfinishedIn(world, namespaces, asking),
     makesOthers ? waitingAnywhere(world, asking) : [],
     blankAmong(
@@ -124,7 +127,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
       world,
     ),
   ]);
-  return { survey, mind, unfinished, anywhere, blank, now, ...(only && { only }) };
+  return { survey, mind, atStake, unfinished, anywhere, blank, now, ...(only && { only }) };
 }
 
 /** The step starts the controller of a set that has no Application. Nobody knows where its new Applications will deploy. */
@@ -199,7 +202,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const ofSets = wakesEmptySet(survey)
     ? tooEarlyFor(`ApplicationSet ${survey.emptySets[0] ?? ''}`, anywhere)
     : undefined;
-  const reasons = [
+  const ofApplications: Reason[] = [
     ...applications.flatMap((one) => reasonsAgainst(one, applications, unfinished, anywhere)),
     ...applications.flatMap((one) => intoOtherCluster(one, survey.all)),
     ...startedByParents(applications, survey.all),
@@ -211,7 +214,11 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
           namespaces.flatMap((one) => unfinished[one] ?? []),
         ) ?? [],
     ),
-  ].filter(({ guard }) => !isOverridden(guard, situation));
+  ];
+  const unsaid = seen.atStake.filter((text) => !ofApplications.some(({ waiting }) => waiting?.includes(text)));
+  const reasons = [...ofApplications, tooEarlyFor('Argo CD', unsaid) ?? []]
+    .flat()
+    .filter(({ guard }) => !isOverridden(guard, situation));
   const isHeld = applications.some(({ holders }) => holders?.ours) || sets?.holders?.ours === true;
   if (reasons.length > 0 && isHeld) return { ...blockedBy(reasons), evidence };
   if (sets?.frozen !== undefined && sets.holders?.ours && noteOf(sets.frozen).replicas === undefined)
@@ -326,7 +333,7 @@ function previewOf(applications: readonly ApplicationFacts[]): Evidence {
       .toSorted((a, b) => weightOf(b) - weightOf(a))
       .map((one) => [
         one.name,
-        isCounted(one) ? counted(one.differing.length, 'object') : namesIn(one) || 'nothing',
+        isCounted(one) ? counted(one.differing.length, 'object') : namesIn(one) || nothingText(one),
         deletedText(one),
       ]),
   };
@@ -355,5 +362,9 @@ function deletedBy(one: ApplicationFacts): string[] {
 /** Argo CD compares a child with the source that it has now, and not with the one that its parent will give it. */
 function deletedText(one: ApplicationFacts): string {
   const more = rewritesChildren(one) ? ['not known (app of apps)'] : [];
-  return [...deletedBy(one), ...more].join(', ') || 'nothing';
+  return [...deletedBy(one), ...more].join(', ') || nothingText(one);
+}
+
+function nothingText({ blind }: ApplicationFacts): string {
+  return blind === undefined ? 'nothing' : 'not known';
 }

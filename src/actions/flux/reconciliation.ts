@@ -4,11 +4,12 @@ import { defineAction, isOverridden, type Planned, type Situation } from '../../
 import type { Item } from '../../model/change.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { deployersElsewhere, markReads, notHere, strangersLeft } from '../elsewhere.ts';
-import { namespacesAtStake } from '../holding.ts';
+import { stakeIn } from '../holding.ts';
 import { mindOf } from '../minds.ts';
 import {
   type Held,
   heldAgain,
+  holdersOfHeld,
   holdItems,
   isHeld,
   leftHeld,
@@ -17,7 +18,7 @@ import {
   stillOff,
 } from '../held-field.ts';
 import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
-import { tooEarlyFor, unfinishedIn, waitingAnywhere } from '../unfinished.ts';
+import { tooEarlyFor, unfinishedIn, waitingAnywhere, waitingAtStake } from '../unfinished.ts';
 import {
   type FluxFacts,
   fluxControllerOf,
@@ -114,9 +115,12 @@ async function observeActive(world: ReadWorld, ifAllowed: IfAllowed, isAgain: bo
  * `targetNamespace` says. So claims of the whole cluster count. One that goes on also resumes those below it that a person has suspended with kubectl (fact 74).
  */
 async function waitingFor(all: readonly FluxFacts[], world: ReadWorld, situation: Situation): Promise<string[]> {
-  const held = all.filter((one) => isHeld(heldOf(one), situation));
-  if (held.length === 0) return [];
-  const asking = { ...situation, atStake: namespacesAtStake(held, situation) };
+  const ours = all.filter((one) => holdersOfHeld(heldOf(one), situation)?.ours);
+  if (ours.length === 0) return [];
+  const asking = { ...situation, ...stakeIn(ours, situation) };
+  const held = ours.filter((one) => isHeld(heldOf(one), situation));
+  // whoever lets go last does not know of this run's namespace
+  if (held.length === 0) return waitingAtStake(world, asking);
   const named = [...new Set(withAllBelow(held, all).flatMap(({ namespaces }) => namespaces))].toSorted();
   const [anywhere, there] = await Promise.all([waitingAnywhere(world, asking), unfinishedIn(world, named, asking)]);
   return [...new Set([...anywhere, ...Object.values(there).flat()])];

@@ -2,6 +2,7 @@ import { fieldOf, listAt, numberAt, textAt } from '../../inventory/fields.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../../inventory/flux.ts';
 import { operatorOver } from '../applied-again.ts';
+import { RESOURCE_SET } from '../elsewhere.ts';
 import type { IfAllowed } from '../stop-first.ts';
 
 const KUSTOMIZE = 'kustomize.toolkit.fluxcd.io';
@@ -57,7 +58,7 @@ function factsOf(object: KubeObject): FluxFacts {
     name,
     uid,
     annotations,
-    operator: operatorOver(object),
+    operator: operatorOver(object) ?? resourceSetOf(object),
     suspend: typeof suspend === 'boolean' ? suspend : null,
     isBusy: isLeaving || (listAt(object, 'status', 'conditions').some(isProgress) && !isSeenSuspended(object)),
     isLeaving,
@@ -84,6 +85,11 @@ function isProgress(condition: unknown): boolean {
 function isSeenSuspended(object: KubeObject): boolean {
   const seen = numberAt(object, 'status', 'observedGeneration');
   return fieldOf(object, 'spec', 'suspend') === true && seen !== undefined && seen === object.metadata.generation;
+}
+
+/** A ResourceSet owns nothing that it applies: only a label tells of it. */
+function resourceSetOf({ metadata: { labels = {} } }: KubeObject): string | undefined {
+  return labels[RESOURCE_SET] === undefined ? undefined : `ResourceSet ${labels[RESOURCE_SET]}`;
 }
 
 /** An entry of an inventory is `NAMESPACE_NAME_GROUP_KIND`. */

@@ -222,3 +222,26 @@ it.each([1, 0])(
     });
   },
 );
+
+it('waits for a sync to end where it finds no controller: that may run elsewhere', async () => {
+  const ending = {
+    ...app('shop', { automated: null, status: { operationState: { phase: 'Terminating' } } }),
+    operation: { sync: { prune: true } },
+  };
+  expect(itemsOf(await planIn(argocdFreeze, ALL, { objects: [ending] }))).toMatchObject([
+    { ready: 0, because: expect.stringMatching(/Terminating.*found no application controller/) as string },
+  ]);
+});
+
+it.each([
+  ['is the last to let go', ['east']],
+  ['only lets go', ['east', 'west']],
+])('waits for its namespace, which no Application lists, where the run %s', async (_, clusters) => {
+  const hub = new Hub(app('other'), pvObject({ claim: 'lost/data-0', phaseSince: '2026-01-01T00:00:00Z' }));
+  const about = (name: string) => ({ ...of(name, {}, true), about: name === 'east' ? 'lost' : 'web' });
+  for (const name of clusters) await hub.carryOut('freeze', ALL, about(name));
+  expect(await hub.carryOut('unfreeze', ALL, about('east'))).toMatchObject({
+    effect: 'blocked',
+    because: 'too early for Argo CD: claim lost/data-0 is not recovered yet',
+  });
+});

@@ -5,6 +5,7 @@ import { make } from '../../consequences/objects.ts';
 it.each([
   [{ kind: 'HelmRelease', status: 'OutOfSync' }, ['db']],
   [{ kind: 'Kustomization', status: 'OutOfSync' }, ['db']],
+  [{ kind: 'ApplicationSet', status: 'OutOfSync' }, ['db']],
   [{ kind: 'HelmRelease', status: 'Synced' }, []],
   [{ kind: 'HelmRelease', status: 'OutOfSync', requiresPruning: true }, []],
   [{ kind: 'ConfigMap', status: 'OutOfSync' }, []],

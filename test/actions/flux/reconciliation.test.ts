@@ -174,8 +174,8 @@ describe('where Flux is not installed', () => {
 });
 
 describe('it is too early to resume Flux', () => {
-  const mark = (namespace: string, more = {}) => ({
-    [`holder.drctl/east-000.${namespace}`]: JSON.stringify({ by: 'prod-eu/x', for: namespace, ...more }),
+  const mark = (namespace: string) => ({
+    [`holder.drctl/east-000.${namespace}`]: JSON.stringify({ by: 'prod-eu/x', for: namespace }),
   });
   const held = (one: KubeObject, marks: object = mark('blog')): KubeObject => ({
     ...one,
@@ -197,10 +197,10 @@ describe('it is too early to resume Flux', () => {
     },
   );
 
-  it('while any volume waits in a namespace for which it was stopped, also if that run has let go', async () => {
-    expect(await effectIn(held(ofBlog, { ...mark('blog'), ...mark('shop', { released: true }) }), longAgo)).toBe(
-      'blocked',
-    );
+  it('while any volume waits in the namespace for which it was stopped, also where the run only lets go', async () => {
+    const own = pvObject({ claim: 'blog/data-0', phaseSince: '2026-01-01T00:00:00Z' });
+    expect(await effectIn(held(kustomization('apps')), own)).toBe('blocked');
+    expect(await effectIn(held(kustomization('apps'), { ...mark('blog'), ...mark('shop') }), own)).toBe('blocked');
   });
 
   it('while any volume waits where one below it deploys, which a person has suspended', async () => {
@@ -212,5 +212,14 @@ describe('it is too early to resume Flux', () => {
 
   it('but not to let go while another namespace still holds it', async () => {
     expect(await effectIn(held(ofBlog, { ...mark('blog'), ...mark('shop') }), lately)).toBe('changes');
+  });
+});
+
+it('names the ResourceSet that makes a Kustomization', async () => {
+  const one = kustomization('shop', { suspend: true });
+  const labels = { 'resourceset.fluxcd.controlplane.io/name': 'tenants' };
+  const objects = [{ ...one, metadata: { ...one.metadata, labels } }];
+  expect(await planIn(fluxReconciliation, SUSPENDED, { objects })).toMatchObject({
+    mind: expect.stringContaining('belongs to ResourceSet tenants') as string,
   });
 });
