@@ -111,7 +111,7 @@ function newVerdict({ cloud }: OwnVolume, restore: string | undefined): string {
   if (cloud?.clonedFrom !== undefined) return `it is a clone of ${cloud.clonedFrom}. If that had the data`;
   return restore === undefined
     ? 'not the volume with the data; if it is right after all'
-    : `it has old data only if restore ${restore} of Velero has filled it, and drctl has not seen that. See whether it has failed (velero restore describe ${restore} --details). If the data is there`;
+    : `it has old data only if restore ${restore} of Velero has filled it. That restore may have failed half way, so look at the data. If it is whole`;
 }
 
 /** Unless the manifests say that it was on this very volume. */
