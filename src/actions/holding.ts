@@ -97,10 +97,15 @@ const WRITTEN: Hole = { $knownAfter: 'it is written' };
 
 /** The mark of the run on the target's cluster; nothing where nobody has pinned which one that is. */
 export function holdFields(annotations: Annotations, situation: Situation): HoldFields {
-  const { cluster, address, beside, about } = situation;
+  const { cluster, address, beside, about, impactAt } = situation;
   if (!cluster) return { patch: {}, before: {}, after: {} };
   const key = keyOf(cluster.uid, situation);
-  const mark = { by: address, ...(beside !== undefined && { beside }), ...(about !== undefined && { for: about }) };
+  const mark = {
+    by: address,
+    ...(beside !== undefined && { beside }),
+    ...(about !== undefined && { for: about }),
+    ...(impactAt !== undefined && { since: impactAt }),
+  };
   return {
     patch: { [key]: holdTextOf(mark) },
     before: { [key]: annotations[key] ?? null },
@@ -141,17 +146,30 @@ export interface Stake {
   readonly atStake: readonly string[];
   /** When the first of these marks was set, in ms since 1970. The incident start was before that. */
   readonly stoppedAt?: number;
+  /** RFC 3339. That of the run, or else the first that these marks have noted. */
+  readonly impactAt?: string;
 }
 
-export function stakeIn(held: readonly { readonly annotations: Annotations }[], whose: Whose): Stake {
+export function stakeIn(
+  held: readonly { readonly annotations: Annotations }[],
+  whose: Whose & Pick<Situation, 'impactAt'>,
+): Stake {
   const marks = held.flatMap(({ annotations }) =>
     ownKeys(annotations, whose).flatMap((key) => holdMarksIn(annotations)[key] ?? []),
   );
-  const times = marks.map(({ at = '' }) => Date.parse(at)).filter((time) => !Number.isNaN(time));
+  const stoppedAt = firstOf(marks.map(({ at }) => at));
+  const impactAt = whose.impactAt ?? firstOf(marks.map(({ since }) => since));
   return {
     atStake: [...new Set([whose.about ?? [], ...marks.map((mark) => mark.for ?? [])].flat())].toSorted(),
-    ...(times.length > 0 && { stoppedAt: times.reduce((a, b) => Math.min(a, b)) }),
+    ...(stoppedAt !== undefined && { stoppedAt: Date.parse(stoppedAt) }),
+    ...(impactAt !== undefined && { impactAt }),
   };
+}
+
+/** The earliest of these times. Anybody can write an annotation, so a text that is no time does not count. */
+function firstOf(texts: readonly (string | undefined)[]): string | undefined {
+  const times = texts.map((text) => Date.parse(text ?? '')).filter((time) => !Number.isNaN(time));
+  return times.length === 0 ? undefined : new Date(times.reduce((a, b) => Math.min(a, b))).toISOString();
 }
 
 /** The other namespaces of this cluster for which any of these objects stays stopped. */

@@ -2,7 +2,7 @@ import { claimFactsOf } from '../inventory/claim.ts';
 import { isThere, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { textAt } from '../inventory/fields.ts';
 import { lastFileBackups } from '../inventory/file-backups.ts';
-import { isReleasedSince, recentFrom } from '../inventory/lately.ts';
+import { isReleasedSince, recentSnapshots } from '../inventory/lately.ts';
 import { isNewer } from '../inventory/new-volumes.ts';
 import { notedClaimOf, protectorNote } from '../inventory/noted-disks.ts';
 import { pvFactsOf, type PvFacts } from '../inventory/persistent-volume.ts';
@@ -15,7 +15,7 @@ import type { Guard, Situation } from '../model/action.ts';
 import { counted } from '../model/counted.ts';
 import { digestOf } from '../model/digest.ts';
 import { isDrctlError } from '../model/errors.ts';
-import { HOLD_TAG, isHeldBy, STEP_TAG } from '../model/owner-tags.ts';
+import { HOLD_TAG, isHeldBy } from '../model/owner-tags.ts';
 import type { CloudFilter, CloudVolume } from '../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import type { Stake } from './holding.ts';
@@ -24,7 +24,7 @@ import { notedReplicas } from './members.ts';
 /** What is not ready for an Argo CD that acts by itself, in words, by namespace. */
 export type Unfinished = Readonly<Record<string, readonly string[]>>;
 
-type Asking = Pick<Situation, 'impactAt' | 'cluster' | 'target'> & Stake;
+type Asking = Pick<Situation, 'cluster' | 'target'> & Stake;
 
 /** So many reasons stand in a sentence. */
 const NAMED = 3;
@@ -136,7 +136,7 @@ export async function unfinishedIn(
     });
     // in a neighbour that still has claims, one that is gone was most likely deleted on purpose
     const isAtStake = situation.atStake.includes(namespace);
-    const place = { namespace, isBare: isAtStake && bound.size === 0 };
+    const place = { namespace, bound, isBare: isAtStake && bound.size === 0 };
     const away = isAtStake || bound.size === 0 ? await dataAway(place, volumes, world, situation) : [];
     const bare = strays.filter(({ pv, claim }) => !pv && claim.namespace === namespace && !bound.has(claim.name));
     waiting.push(...bare.map(({ claim, disk }) => notBack(`${namespace}/${claim.name}`) + othersNote(disk, situation)));
@@ -158,7 +158,11 @@ function othersNote(disk: CloudVolume, { target }: Asking): string {
 
 /** Claims whose data no volume of theirs leads to: another claim has the disk, or only a snapshot or a backup of its files is left. An old snapshot counts only with `isBare`: the namespace is at stake, and has no claim. */
 async function dataAway(
-  { namespace, isBare }: { readonly namespace: string; readonly isBare: boolean },
+  {
+    namespace,
+    bound,
+    isBare,
+  }: { readonly namespace: string; readonly bound: ReadonlySet<string>; readonly isBare: boolean },
   volumes: readonly PvFacts[],
   world: ReadWorld,
   asking: Asking,
@@ -176,15 +180,11 @@ async function dataAway(
     ...disks.map(({ volume }) => volume.id),
     ...volumes.map(({ handle }) => ec2VolumeIdOf(handle)),
   ]);
-  // the snapshots of drctl do not tell when the backups ran
-  const times = snapshots.flatMap(({ snapshot }) => (STEP_TAG in snapshot.tags ? [] : Date.parse(snapshot.startTime)));
-  const from = isBare ? 0 : recentFrom(began, times);
-  const left = snapshots.filter(
-    ({ snapshot }) => !there.has(snapshot.volumeId) && Date.parse(snapshot.startTime) > from,
-  );
+  const all = snapshots.map(({ snapshot }) => snapshot);
+  const left = (isBare ? all : recentSnapshots(all, began, bound)).filter(({ volumeId }) => !there.has(volumeId));
   return [
     ...lentAmong(disks, { impactAt, now }).map(({ claim }) => claim.name),
-    ...left.flatMap(({ snapshot }) => claimIn(snapshot)?.name ?? []),
+    ...left.flatMap((snapshot) => claimIn(snapshot)?.name ?? []),
     ...[...files.keys()].filter((name) => !volumes.some(({ movedFrom }) => movedFrom === `${namespace}/${name}`)),
   ];
 }

@@ -1,3 +1,5 @@
+import { STEP_TAG } from '../model/owner-tags.ts';
+import type { CloudSnapshot } from '../ports/disks.ts';
 import type { PvFacts } from './persistent-volume.ts';
 
 export const HOUR = 3_600_000;
@@ -8,13 +10,45 @@ export const LATELY = 7 * 86_400_000;
 /** Disks are copied once a day or more often: of one that was given up before, there is no copy of the last days. */
 export const RECENT = 2 * 86_400_000;
 
+/** A snapshot, as far as its age goes. */
+interface Copy {
+  /** In ms since 1970. */
+  readonly time: number;
+  /** The claim or the disk that it was taken of. */
+  readonly of: string;
+  /** That claim is still there. */
+  readonly isLiving?: boolean;
+}
+
 /**
- * A copy that is newer than this time is of a disk that was still in use at `began`. `copies` are the times of the copies around it: where their job runs
- * once a week, they tell when it last did. All times are in ms since 1970.
+ * The copies whose disks may have been in use at `began`, in ms since 1970. Those of the last two days count. A job may also run once a week. That shows in the
+ * time between the last two copies of a disk, or in the last copies of the claims that are still there.
  */
-export function recentFrom(began: number, copies: readonly number[]): number {
-  const lastJob = copies.reduce((last, time) => (time <= began && time > last ? time : last), 0);
-  return (lastJob > began - LATELY - RECENT ? lastJob : began) - RECENT;
+export function recentAmong<T>(all: readonly T[], began: number, copyOf: (one: T) => Copy): T[] {
+  const before = all
+    .map(copyOf)
+    .filter(({ time }) => time <= began)
+    .toSorted((a, b) => b.time - a.time);
+  const lastJob = before.find(({ time, isLiving }) => isLiving && time > began - LATELY - RECENT)?.time ?? began;
+  const byOrigin = Map.groupBy(before, ({ of }) => of);
+  return all.filter((one) => {
+    const { time, of } = copyOf(one);
+    const [last, earlier] = byOrigin.get(of) ?? [];
+    const period = last && earlier ? Math.min(last.time - earlier.time, LATELY) : 0;
+    return time > lastJob - RECENT || time > began - period - RECENT / 2;
+  });
+}
+
+/** The same for snapshots in the cloud. `living` are the names of the claims that are still there. drctl's own snapshots tell nothing of a job. */
+export function recentSnapshots(
+  snapshots: readonly CloudSnapshot[],
+  began: number,
+  living: ReadonlySet<string> = new Set(),
+): CloudSnapshot[] {
+  return recentAmong(snapshots, began, ({ id, startTime, tags, madeFor: { name = id } }) => ({
+    time: Date.parse(startTime),
+    ...(STEP_TAG in tags ? { of: id } : { of: name, isLiving: living.has(name) }),
+  }));
 }
 
 /** The time that a person gives for the beginning is often that at which they noticed: an hour more counts. */

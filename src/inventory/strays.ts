@@ -47,10 +47,22 @@ export async function straysIn(
   const standing = Map.groupBy(pvs, ({ handle }) => ec2VolumeIdOf(handle));
   const when = impactAt === undefined ? {} : { impactAt };
   const busy = await usedByOthers(disks, world, endpoint);
-  const bound = new Set(pvs.flatMap(({ phase, claim }) => (phase === 'Bound' && claim ? labelOf(claim) : [])));
-  // after a corrected choice, the PersistentVolume of the wrong disk still names the claim that was on it
-  const isLeft = ({ phase, claim }: PvFacts, owner: Stray['claim']): boolean =>
-    !claim || (phase === 'Released' && labelOf(claim) !== labelOf(owner) && bound.has(labelOf(claim)));
+  const empty = new Set(
+    tagged.flatMap(({ volume }) => (isNewer({ cloud: volume, attachments: [] }, when) ? volume.id : [])),
+  );
+  const home = new Set(
+    pvs.flatMap(({ phase, claim, handle }) =>
+      phase === 'Bound' && claim && !empty.has(ec2VolumeIdOf(handle) ?? '') ? labelOf(claim) : [],
+    ),
+  );
+  // After a corrected choice, the PersistentVolume of the wrong disk still names the claim that was on it. That claim has left it since the
+  // incident start, and is on other old data.
+  const isLeft = ({ phase, phaseSince, claim }: PvFacts, owner: Stray['claim']): boolean =>
+    !claim ||
+    (phase === 'Released' &&
+      isMadeAfter(phaseSince, impactAt) &&
+      labelOf(claim) !== labelOf(owner) &&
+      home.has(labelOf(claim)));
   return disks.flatMap(({ volume, owner }) => {
     const over = standing.get(volume.id) ?? [];
     const claim = claimIn(volume);

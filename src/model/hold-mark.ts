@@ -44,6 +44,8 @@ export interface HoldMark {
   readonly at?: string;
   /** The namespace that the run was about: to let go for one says nothing of another. */
   readonly for?: string;
+  /** RFC 3339: the incident start of that run. A later run that is told none goes by it. */
+  readonly since?: string;
   /** It was let go while others needed the object. It stays until the last one lets go, so that nobody lets go twice. */
   readonly released?: true;
   /** The unfinished run beside which that run went (`--alongside`): to let go for the one says nothing of the other. */
@@ -138,13 +140,14 @@ function isTakenAway([key, value]: readonly [string, Json]): boolean {
 
 /** Of a mark, and of a note that an older drctl has left without one. */
 export function holdMarkOf(text: string): HoldMark {
-  const { by, run, at, beside, for: namespace, released } = objectOf(text);
+  const { by, run, at, beside, for: namespace, since, released } = objectOf(text);
   return {
     by: typeof by === 'string' ? by : 'unknown',
     ...(typeof run === 'string' && { run }),
     ...(typeof at === 'string' && { at }),
     ...(typeof beside === 'string' && { beside }),
     ...(typeof namespace === 'string' && { for: namespace }),
+    ...(typeof since === 'string' && { since }),
     ...(released === true && { released }),
   };
 }

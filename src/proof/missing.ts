@@ -8,7 +8,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import type { PodFacts } from '../inventory/workloads.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudReader, CloudVolume } from '../ports/disks.ts';
-import { isReleasedSince, LATELY, recentFrom } from '../inventory/lately.ts';
+import { isReleasedSince, LATELY, recentSnapshots } from '../inventory/lately.ts';
 import { movedDisksIn, movedDiskText } from '../inventory/work-disks.ts';
 import type { KubeReader } from '../ports/read-world.ts';
 import { isSince } from './ground.ts';
@@ -192,19 +192,14 @@ async function onlyCopied(
     ...volumes.flatMap(({ claim }) => (claim?.namespace === namespace ? [claim.name] : [])),
   ]);
   const all = await taggedSnapshots(namespace, cloud);
-  const from = recentFrom(
-    Date.parse(since),
-    all.map(({ startTime }) => Date.parse(startTime)),
-  );
   // a claim of another name has got the data of these disks back
   const used = new Set(
     disks.flatMap(({ snapshotId, createTime }) => (isSince(createTime, { since }) ? snapshotId : [])),
   );
   const restored = new Set(all.flatMap(({ id, volumeId, isCopied }) => (used.has(id) && !isCopied ? volumeId : [])));
-  const recent = all.filter((one) => {
+  const recent = recentSnapshots(all, Date.parse(since), named).filter((one) => {
     const claim = claimIn(one);
-    const isMissing = claim !== undefined && !named.has(claim.name) && !restored.has(one.volumeId);
-    return isMissing && Date.parse(one.startTime) > from;
+    return claim !== undefined && !named.has(claim.name) && !restored.has(one.volumeId);
   });
   if (recent.length === 0) return [];
   const ids = [...new Set(recent.map(({ volumeId }) => volumeId))];

@@ -1,6 +1,6 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { textAt } from '../inventory/fields.ts';
-import { recentFrom } from '../inventory/lately.ts';
+import { recentAmong } from '../inventory/lately.ts';
 import { claimsOfContents, contentsOf, csiObjects } from '../inventory/volume-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
@@ -20,9 +20,18 @@ export async function snapshotFindings(place: Place, said: FromManifests, kube: 
   const { namespace, since } = place;
   const all = since === undefined ? [] : await csiObjects(namespace, kube);
   if (!all) return [...withoutClaim(place, said, []), unread(namespace)];
-  const timeOf = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '');
-  const from = recentFrom(Date.parse(since ?? ''), all.map(timeOf));
-  const isLate = (one: KubeObject): boolean => timeOf(one) > from;
+  const living = new Set<string | undefined>(place.claims.map(({ name }) => name));
+  const recent = new Set(
+    recentAmong(all, Date.parse(since ?? ''), ({ metadata, spec }) => {
+      const claim = textAt(spec, 'source', 'persistentVolumeClaimName');
+      return {
+        time: Date.parse(metadata.creationTimestamp ?? ''),
+        of: claim ?? textAt(spec, 'source', 'volumeHandle') ?? metadata.name,
+        isLiving: living.has(claim),
+      };
+    }),
+  );
+  const isLate = (one: KubeObject): boolean => recent.has(one);
   return [...withoutClaim(place, said, all.filter(isLate)), ...orphans(place, all, isLate)];
 }
 

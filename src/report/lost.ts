@@ -31,7 +31,7 @@ function unforeseenIn({ steps }: Pick<RunState, 'steps'>): string[] {
   const [first, ...more] = new Set(doubted.map(({ object }) => labelOf(object)));
   if (first === undefined) return [];
   const names = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
-  return [`Not known: what the change of ${names} does to data. A question has warned of it`];
+  return [`Not known: what the change of ${names} does to the data. drctl could not foresee it, and a person agreed`];
 }
 
 /** What stands under "Lost" where `lostIn` has nothing. A finding that a person has accepted may be a loss all the same. */

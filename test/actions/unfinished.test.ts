@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { holdFields, stakeIn } from '../../src/actions/holding.ts';
 import { tooEarlyFor, unfinishedIn, waitingAnywhere, waitingAtStake } from '../../src/actions/unfinished.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { make } from '../consequences/objects.ts';
@@ -123,23 +124,37 @@ it.each([
   expect(await unfinishedIn(stillWorld({ objects, snapshots }), ['shop'], asking)).toEqual({ shop: waiting });
 });
 
-it.each([
-  ['is at stake and has no claim', 'shop', [], 50, true],
-  ['is at stake and has other claims', 'shop', [bound, claim], 6, true],
-  ['is at stake and has other claims', 'shop', [bound, claim], 50, false],
-  ['is a neighbour without claims', 'blog', [], 6, true],
-  ['is a neighbour without claims', 'blog', [], 50, false],
-])('only an older snapshot is left in a namespace that %s (%s, %#)', async (_, atStake, objects, days, waits) => {
-  const { tags } = ec2VolumeFor('vol-old', 'db');
-  const startTime = new Date(Date.parse(IMPACT) - days * 86_400_000).toISOString();
-  const world = stillWorld({ objects, snapshots: [ec2Snapshot('snap-1', 'vol-old', { startTime, tags })] });
-  const { shop } = await unfinishedIn(world, ['shop'], {
-    impactAt: IMPACT,
-    atStake: [atStake],
-    target: 'prod',
-    cluster,
-  });
+it.each<[string, string, KubeObject[], Record<string, number[]>, boolean]>([
+  ['is at stake, and has no claim', 'shop', [], { db: [50] }, true],
+  ['has other claims, and the job last ran then', 'shop', [bound, claim], { db: [6], 'data-kafka-0': [6] }, true],
+  ['has other claims with daily snapshots', 'shop', [bound, claim], { db: [6, 13], 'data-kafka-0': [1] }, true],
+  ['went on without that claim', 'shop', [bound, claim], { db: [6, 7], 'data-kafka-0': [1] }, false],
+  ['has taken one last snapshot of it', 'shop', [bound, claim], { db: [8] }, false],
+  ['is a neighbour with weekly snapshots', 'blog', [], { db: [6, 13] }, true],
+  ['is a neighbour that was given up', 'blog', [], { db: [50, 57] }, false],
+])('only older snapshots are left of a claim, and its namespace %s', async (_, atStake, objects, ages, waits) => {
+  const snapshots = Object.entries(ages).flatMap(([name, all]) =>
+    all.map((days) => {
+      const startTime = new Date(Date.parse(IMPACT) - days * 86_400_000).toISOString();
+      return ec2Snapshot(`snap-${name}-${days}`, `vol-${name}`, { startTime, tags: ec2VolumeFor('vol', name).tags });
+    }),
+  );
+  const asking = { impactAt: IMPACT, atStake: [atStake], target: 'prod', cluster };
+  const { shop } = await unfinishedIn(stillWorld({ objects, snapshots }), ['shop'], asking);
   expect(shop).toEqual(waits ? ['claim shop/db is not recovered yet'] : []);
+});
+
+it('a run without an incident start goes by the one that the stop has noted', () => {
+  const whose = {
+    address: 'prod/freeze',
+    target: 'prod',
+    endpoint: 'cluster',
+    baseDir: '',
+    cluster,
+    about: 'shop',
+  } as const;
+  const annotations = holdFields({}, { ...whose, impactAt: IMPACT }).patch as Record<string, string>;
+  expect(stakeIn([{ annotations }], whose)).toEqual({ atStake: ['shop'], impactAt: '2026-11-20T10:00:00.000Z' });
 });
 
 describe('what else is left of a claim', () => {

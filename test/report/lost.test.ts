@@ -5,7 +5,12 @@ import { lostIn } from '../../src/report/lost.ts';
 import { came, change, opened, sent, stepBegan, Story } from './story.ts';
 
 it.each<[Consequence['data'], string[]]>([
-  ['unknown', ['Not known: what the change of Order shop/restore does to data. A question has warned of it.']],
+  [
+    'unknown',
+    [
+      'Not known: what the change of Order shop/restore does to the data. drctl could not foresee it, and a person agreed.',
+    ],
+  ],
   ['kept', []],
 ])('the end of a recovery after a change whose data is %s', (data, lost) => {
   const place = { endpoint: 'cluster', apiVersion: 'v1', namespace: 'shop' } as const;

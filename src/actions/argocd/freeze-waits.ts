@@ -3,7 +3,7 @@ import { isLeftRunning } from './serving-hooks.ts';
 import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 
 const NOT_FOUND =
-  '. drctl has found no application controller: it may run in another namespace (argocdNamespace), or outside the cluster. If Argo CD is gone for good, nothing ends it';
+  '. drctl has found no application controller: it may run in another namespace (argocdNamespace), or outside the cluster. If Argo CD was deleted, the operation never ends, and you can skip this step';
 
 /**
  * What the freeze still waits for once its Changes are made; undefined where the Application is quiet. A controller without a replica ends

@@ -87,7 +87,8 @@ export function withoutNote({ claim, disk, resources }: WrongNote, namespace: st
   const changes = resources.flatMap(({ kind, id, tags }) => {
     const [last, earlier] = [tags[LAST_CLAIM_TAG], tags[EARLIER_CLAIM_TAG]];
     const resource = { kind, id };
-    const off = tagResource({ resource, remove: note, before: note });
+    const all = { ...note, ...(earlier !== undefined && { [EARLIER_CLAIM_TAG]: earlier }) };
+    const off = tagResource({ resource, remove: all, before: all });
     if (last !== `${namespace}/${claim}` || earlier === undefined) return off;
     // first, since only the note leads to this disk again after a crash
     return [tagResource({ resource, set: { [LAST_CLAIM_TAG]: earlier }, before: { [LAST_CLAIM_TAG]: last } }), off];

@@ -1,5 +1,5 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
-import { isReleasedSince, recentFrom } from '../../inventory/lately.ts';
+import { isReleasedSince, recentSnapshots } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
@@ -102,11 +102,7 @@ export function blockedByCopies(
   databases: readonly KubeObject[],
   situation: Situation,
 ): Planned | undefined {
-  const from = recentFrom(
-    Date.parse(situation.impactAt ?? ''),
-    snapshots.map(({ startTime }) => Date.parse(startTime)),
-  );
-  const recent = snapshots.filter(({ startTime }) => Date.parse(startTime) > from);
+  const recent = recentSnapshots(snapshots, Date.parse(situation.impactAt ?? ''));
   const names = [...new Set(recent.flatMap((one) => claimIn(one)?.name ?? []))].toSorted();
   const means = 'If none of these claims is needed';
   const guard: Guard = { name: 'copies', object: namespace, evidence: digestOf(names), overridable: true, means };

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { createObject } from '../../changes/index.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { isDisk } from '../../inventory/volume-handle.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { counted } from '../../model/counted.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
@@ -129,12 +129,12 @@ async function uncopiedClaims(given: Input, backup: KubeObject, kube: KubeReader
   const rest = claims.filter(
     (claim) => textAt(claim, 'status', 'phase') === 'Bound' && !isFiled(claim) && !isLater(claim),
   );
-  // A backup of all namespaces also takes snapshots of disks that no claim has. Which volumes have one, Velero does not say on its objects.
+  // A backup of all namespaces also takes snapshots of EBS disks that no claim has. Which volumes have one, Velero does not say on its objects.
   const volumes = places.includes('*') ? await kube.list('v1', 'PersistentVolume') : [];
   const loose = volumes
     .filter((one) => !isLater(one))
     .map(pvFactsOf)
-    .filter((pv) => pv.phase !== 'Bound' && isDisk(pv));
+    .filter((pv) => pv.phase !== 'Bound' && ec2VolumeIdOf(pv.handle) !== undefined);
   const ofNoClaim = Math.min(loose.length, sum(backup, 'volumeSnapshotsAttempted'));
   return triedOf(backup) - ofNoClaim >= rest.length ? [] : rest.map(labelOf);
 }

@@ -136,7 +136,10 @@ export function withUnusedBackup(
     return {
       effect: 'blocked',
       because: `backup ${backup} would not be restored: each object that the step expects is there, and none of them has a claim`,
-      next: ['add the claims to `expect` in the step, and resume with --accept-definition --because "…"'],
+      next: [
+        'add the claims to `expect` in the step, and resume with --accept-definition --because "…"',
+        'if it is to restore no claim, leave this step out: --skip STEP --because "…"',
+      ],
     };
   return { ...planned, ...mindOf(planned.mind, `backup ${backup} was not restored: all that is expected is there`) };
 }

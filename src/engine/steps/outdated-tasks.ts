@@ -26,6 +26,8 @@ export function dataPlacedAt({ step }: Instance, { recorder, runbook, planning }
     .filter(({ id, uses }) => before.has(id) && actionOf(planning.catalogue, uses).recovers !== undefined);
   const written = Object.values(recorder.state.steps)
     .filter(({ id }) => recovering.some((one) => one.id === baseOf(id)))
-    .map(({ changes }) => changes.at(-1)?.seq ?? 0);
+    .map(
+      ({ changes }) => changes.findLast(({ outcome }) => outcome === 'done' || outcome === 'settled-done')?.seq ?? 0,
+    );
   return Math.max(0, ...written);
 }

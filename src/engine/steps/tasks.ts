@@ -50,7 +50,8 @@ const NOT_NOW: Choice = {
   pauses: true,
 };
 
-const AGAIN = '\nThis was done before, but other data is in place now. What later steps have started still runs';
+const AGAIN =
+  '\nYou did this before. An earlier step has put claims on volumes since then. What later steps have started still runs';
 
 const PAUSES_NOW = 'Not yet. The run pauses now, because the next step needs this';
 

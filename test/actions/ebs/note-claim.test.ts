@@ -172,6 +172,6 @@ it('puts back the last claim that a wrong choice has written over, before it tak
   const changes = changesIn(await correcting([wrong, own], []));
   expect(changes.map(({ after }) => after)).toEqual([
     { tags: { 'drctl/last-claim': 'shop/reports' } },
-    { tags: { 'drctl/pvc/namespace': null, 'drctl/pvc/name': null } },
+    { tags: { 'drctl/pvc/namespace': null, 'drctl/pvc/name': null, 'drctl/earlier-claim': null } },
   ]);
 });

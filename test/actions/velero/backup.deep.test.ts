@@ -215,7 +215,7 @@ describe('a backup that is there', () => {
     expect(await planOf(status)).toEqual({
       effect: 'satisfied',
       because:
-        'backup before-work is Completed: begun 2026-11-20T13:00:00Z, 12 objects, 2 of 3 volume snapshots, 1 warnings, kept until 2026-12-20T13:00:00Z',
+        'backup before-work is Completed: begun 2026-11-20T13:00:00Z, 12 objects, 2 of 3 volume snapshots, 1 warning, kept until 2026-12-20T13:00:00Z',
     });
   });
 
