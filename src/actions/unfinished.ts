@@ -82,11 +82,12 @@ export async function waitingAnywhere(world: ReadWorld, asking: Asking): Promise
     cloudOf(world, { tagged: HOLD_TAG }),
   ]);
   const disks = [...free, ...marked.filter(({ tags }) => isHeldBy(target, tags))];
+  const claimOn = new Map(volumes.map(({ handle, claim }) => [ec2VolumeIdOf(handle), claim]));
   const owners = [
     ...loose.map(({ claim }) => claim),
     ...disks
       .filter((disk) => isThere(disk) && !used.has(disk.id))
-      .flatMap((disk) => [claimIn(disk), notedClaimOf(disk)]),
+      .flatMap((disk) => [claimOn.get(disk.id) ?? claimIn(disk), notedClaimOf(disk)]),
   ];
   const standing = new Set(claims.flatMap((one) => (one.phase === 'Bound' ? `${one.namespace}/${one.name}` : [])));
   const labels = owners.flatMap((one) => (one ? `${one.namespace}/${one.name}` : []));

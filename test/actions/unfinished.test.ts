@@ -212,3 +212,9 @@ it('the reasons of the namespace at stake come first, and three are named', asyn
   const waiting = await waitingAnywhere(stillWorld({ objects }), { target: 'prod', atStake: ['shop'] });
   expect(tooEarlyFor('Flux', waiting)?.because).toMatch(/: claim shop\/db .*; claim a.*; claim b.*1 more reason/);
 });
+
+it('a protected disk counts for the claim of its PersistentVolume, and not for an earlier name in its tags', async () => {
+  const volumes = [ec2VolumeFor('vol-old', 'migration', {}, { 'drctl/do-not-delete': 'prod/hold' })];
+  const world = stillWorld({ objects: [old({ phaseSince: '2026-03-01T00:00:00Z' }), bound, claim], volumes });
+  expect(await waitingAnywhere(world, { impactAt: IMPACT, target: 'prod', atStake: ['shop'] })).toEqual([]);
+});
