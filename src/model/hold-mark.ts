@@ -44,7 +44,7 @@ export interface HoldMark {
   readonly at?: string;
   /** The namespace that the run was about: to let go for one says nothing of another. */
   readonly for?: string;
-  /** RFC 3339: the incident start of that run. A later run that is told none goes by it. */
+  /** RFC 3339: the incident start of that run. A later run without `--incident-start` uses this one. */
   readonly since?: string;
   /** It was let go while others needed the object. It stays until the last one lets go, so that nobody lets go twice. */
   readonly released?: true;

@@ -191,7 +191,7 @@ function isOver(disk: Disk, used: Disk['volume'] | undefined): boolean {
   );
 }
 
-/** The claim that its note names; without a note, the one that is on it. A claim that has left it again does not count against its tags. */
+/** The claim that its note names. Without a note: the claim that is on it, or the one in its tags if its volume is Released. */
 function ownerOfData(disk: Disk): string {
   const noted = notedClaimOf(disk.volume) ?? (disk.pv?.phase === 'Released' ? claimIn(disk.volume) : undefined);
   return noted ? `${noted.namespace}/${noted.name}` : claimOf(disk);

@@ -119,7 +119,7 @@ async function waitingFor(all: readonly FluxFacts[], world: ReadWorld, situation
   if (ours.length === 0) return [];
   const asking = { ...situation, ...stakeIn(ours, situation) };
   const held = ours.filter((one) => isHeld(heldOf(one), situation));
-  // whoever lets go last does not know of this run's namespace
+  // the run that resumes Flux later does not check the namespace of this one
   if (held.length === 0) return waitingAtStake(world, asking);
   const named = [...new Set(withAllBelow(held, all).flatMap(({ namespaces }) => namespaces))].toSorted();
   const [anywhere, there] = await Promise.all([waitingAnywhere(world, asking), unfinishedIn(world, named, asking)]);

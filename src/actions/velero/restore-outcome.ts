@@ -9,7 +9,7 @@ import type { RestoredClaim } from './restored-claims.ts';
 interface Looked {
   /** What had to be there afterwards, and is not. */
   readonly missing: readonly string[];
-  /** What had to be there, and is, though no restore has made it. */
+  /** Expected objects that are there, and that no restore has made. */
   readonly others: readonly string[];
   readonly claims: readonly RestoredClaim[];
   readonly namespace: string;

@@ -79,7 +79,7 @@ function isServed(endpoint: Endpoint, { apiVersion, kind }: AccessQuery, world: 
 }
 
 /**
- * The plan makes the definition of the kind; or only a check reads it, which waits for whoever brings it.
+ * A missing kind is no reason to stop if the plan makes its definition. Nor is it if only a check reads it: the check waits for the kind.
  * If the right for it is missing, that stops its step later.
  */
 function isToBeDefined(

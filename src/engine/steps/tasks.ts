@@ -51,7 +51,7 @@ const NOT_NOW: Choice = {
 };
 
 const AGAIN =
-  '\nYou did this before. An earlier step has put claims on volumes since then. What later steps have started still runs';
+  '\nThis was done before. An earlier step has put claims on volumes since then. What later steps have started still runs';
 
 const PAUSES_NOW = 'Not yet. The run pauses now, because the next step needs this';
 
