@@ -1,5 +1,6 @@
 import {
   actsByItself,
+  isWrittenByArgoCd,
   operatorOfVolume,
   operatorWarning,
   writtenBackOf,
@@ -102,21 +103,39 @@ export function whyRetainMayEnd(claim: Thing, view: ClusterView): string | undef
 }
 
 /** By view: asked for each of ten thousand claims. */
-const LISTED = new WeakMap<ClusterView, ReadonlyMap<string | undefined, string>>();
+const LISTED = new WeakMap<ClusterView, ReadonlyMap<string | undefined, Listing>>();
 
-/** `Application storage`, if its status lists the volume. Argo CD may track by any label, so the volume itself need not tell. */
+interface Listing {
+  readonly by: string;
+  /** The source of the Application has a manifest of it now. */
+  readonly isInSource: boolean;
+}
+
+/**
+ * `Application storage`, if its status lists the volume. Argo CD may track by any label, so the volume itself need not tell. It also lists a
+ * volume to which an operator has only copied that label: no source has that one, and Argo CD has never written it.
+ */
 function applicationListing({ object }: Thing, view: ClusterView): string | undefined {
   const listed =
     LISTED.get(view) ??
     new Map(
-      view.ofKind('argoproj.io', 'Application').flatMap(({ object: application }) =>
-        listAt(application, 'status', 'resources')
-          .filter((one) => textAt(one, 'kind') === 'PersistentVolume')
-          .map((one) => [textAt(one, 'name'), `Application ${application.metadata.name}`] as const),
-      ),
+      view
+        .ofKind('argoproj.io', 'Application')
+        .flatMap(({ object: application }) =>
+          listAt(application, 'status', 'resources')
+            .filter((one) => textAt(one, 'kind') === 'PersistentVolume')
+            .map((one): [string | undefined, Listing] => [
+              textAt(one, 'name'),
+              { by: `Application ${application.metadata.name}`, isInSource: fieldOf(one, 'requiresPruning') !== true },
+            ]),
+        )
+        // of two Applications, the one with a manifest counts: a Map keeps the last
+        .toSorted(([, a], [, b]) => Number(a.isInSource) - Number(b.isInSource)),
     );
   LISTED.set(view, listed);
-  return listed.get(object.metadata.name);
+  const listing = listed.get(object.metadata.name);
+  // a source that lacks the manifest by mistake gets it back with the next commit
+  return listing && (listing.isInSource || isWrittenByArgoCd(object)) ? listing.by : undefined;
 }
 
 /**

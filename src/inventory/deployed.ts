@@ -74,10 +74,14 @@ export function deployerOf(object: KubeObject): string | undefined {
 }
 
 /** Before 3.0 Argo CD tracks by a label. Helm writes the default one too, and a claim copies the labels of its set: so Argo CD must have written the object. */
-export function labelledApplicationOf({ metadata }: KubeObject): string | undefined {
-  const { labels = {} } = metadata;
-  const isWritten = listAt(metadata, 'managedFields').some((one) => textAt(one, 'manager') === 'argocd-controller');
-  return isWritten ? (labels['argocd.argoproj.io/instance'] ?? labels['app.kubernetes.io/instance']) : undefined;
+export function labelledApplicationOf(object: KubeObject): string | undefined {
+  const { labels = {} } = object.metadata;
+  const label = labels['argocd.argoproj.io/instance'] ?? labels['app.kubernetes.io/instance'];
+  return isWrittenByArgoCd(object) ? label : undefined;
+}
+
+export function isWrittenByArgoCd({ metadata }: KubeObject): boolean {
+  return listAt(metadata, 'managedFields').some((one) => textAt(one, 'manager') === 'argocd-controller');
 }
 
 /**

@@ -75,3 +75,19 @@ test('a claim goes whose kept volume has no mark, and an Application lists it', 
   const storage = make('argoproj.io/v1alpha1 Application argocd/storage', { status });
   expect(after([pv, claim, storage], deleting(claim))).toEqual(['PersistentVolumeClaim shop/data: unknown, maybe']);
 });
+
+test.each([
+  ['has never written it', [true], [], []],
+  ['has written it', [true], [{ manager: 'argocd-controller' }], ['PersistentVolumeClaim shop/data: unknown, maybe']],
+  ['has it in the source of another', [false, true], [], ['PersistentVolumeClaim shop/data: unknown, maybe']],
+])('a claim goes whose kept volume an Application would prune, and Argo CD %s', (_, pruned, managedFields, found) => {
+  const kept = make('v1 PersistentVolume pv', { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+  const pv = { ...kept, metadata: { ...kept.metadata, managedFields } };
+  const claim = make('v1 PersistentVolumeClaim shop/data', { spec: { volumeName: 'pv' } });
+  const applications = pruned.map((requiresPruning, at) =>
+    make(`argoproj.io/v1alpha1 Application argocd/app-${at}`, {
+      status: { resources: [{ version: 'v1', kind: 'PersistentVolume', name: 'pv', requiresPruning }] },
+    }),
+  );
+  expect(after([pv, claim, ...applications], deleting(claim))).toEqual(found);
+});
