@@ -44,6 +44,7 @@ export const BODIES = {
   'ec2/create-volume': z.strictObject({
     snapshotId: z.string().regex(/^snap-/),
     zone: z.string().min(1),
+    sizeGiB: z.int().positive().optional(),
     tags,
     token: z.string().min(1).max(64),
   }),

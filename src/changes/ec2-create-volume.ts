@@ -14,6 +14,8 @@ const body = BODIES['ec2/create-volume'];
 export interface VolumeSpec {
   readonly snapshotId: string;
   readonly zone: string;
+  /** Absent: that of the snapshot. */
+  readonly sizeGiB?: number;
   readonly tags: Readonly<Record<string, string>>;
   /** EC2 makes one volume for one token, however often it is asked. */
   readonly token: string;
@@ -38,9 +40,12 @@ export const ec2CreateVolume: ChangeKind = {
   summary: 'Make an EBS volume from a snapshot',
   body,
   repeat: 'repeatable',
-  describe: (change) => `${labelOf(change.object)}: create in ${bodyOf('ec2/create-volume', change).zone}`,
+  describe(change) {
+    const { zone, sizeGiB } = bodyOf('ec2/create-volume', change);
+    return `${labelOf(change.object)}: create in ${zone}${sizeGiB === undefined ? '' : ` with ${sizeGiB} GiB`}`;
+  },
   command(change) {
-    const { snapshotId, zone, tags, token } = bodyOf('ec2/create-volume', change);
+    const { snapshotId, zone, sizeGiB, tags, token } = bodyOf('ec2/create-volume', change);
     const where = ['--snapshot-id', snapshotId, '--availability-zone', zone, '--volume-type', 'gp3'];
     const spec = tagSpecification('volume', tags);
     return commandLine([
@@ -48,6 +53,7 @@ export const ec2CreateVolume: ChangeKind = {
       'ec2',
       'create-volume',
       ...where,
+      ...(sizeGiB === undefined ? [] : ['--size', String(sizeGiB)]),
       '--client-token',
       token,
       '--tag-specifications',

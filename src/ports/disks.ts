@@ -44,6 +44,8 @@ export interface CloudSnapshot extends Noted {
   readonly volumeId: string;
   readonly state: string;
   readonly progress?: string;
+  /** Of the disk at that time. */
+  readonly sizeGiB?: number;
   readonly encrypted?: boolean;
   readonly startTime: string;
   /** From another snapshot, of another region for example: of which disk it is, and when its data is from, nobody can tell. */
@@ -70,6 +72,8 @@ export type CloudWrite =
       readonly action: 'CreateVolume';
       readonly snapshotId: string;
       readonly zone: string;
+      /** Absent: that of the snapshot. */
+      readonly sizeGiB?: number | undefined;
       readonly tags: Readonly<Record<string, string>>;
       readonly token: string;
     }

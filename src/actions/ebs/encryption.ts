@@ -1,12 +1,8 @@
-import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { type ClassFacts, classOf } from '../../inventory/storage-class.ts';
-import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { Found } from './new-disks.ts';
 
 /** For the plan. A disk is encrypted as its snapshot is, whatever its class says. That cannot be changed once the disk is made. */
-export function unencryptedText(
-  found: readonly { readonly claim: ExpectedClaim; readonly snapshot: CloudSnapshot }[],
-  classes: readonly ClassFacts[],
-): string[] {
+export function unencryptedText(found: readonly Found[], classes: readonly ClassFacts[]): string[] {
   const [first, ...others] = found.filter(
     ({ claim, snapshot }) => snapshot.encrypted === false && classOf(claim.storageClass, classes)?.isEncrypted,
   );

@@ -1,6 +1,4 @@
-import { volumeFromSnapshot } from '../../changes/index.ts';
 import { isBoundByHand } from '../../inventory/bound-by-hand.ts';
-import { sourceTagOf } from '../../inventory/cluster-note.ts';
 import { type ExpectedClaim, isNamed } from '../../inventory/candidate.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { emptyCopies } from '../../inventory/copies.ts';
@@ -18,10 +16,7 @@ import { claimIn } from '../../inventory/strays.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { claimsByContent, csiObjects } from '../../inventory/volume-snapshots.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
-import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
-import { digestOf, shortDigest } from '../../model/digest.ts';
-import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { warnsOfBlocks } from '../minds.ts';
@@ -44,7 +39,7 @@ import { unencryptedText } from './encryption.ts';
 import { askWhichHolder } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
 import { askAboutMoved, type MovedDisk, movedDisksOf, notedBindings } from './moved-snapshots.ts';
-import { onceOnly, waitForNew } from './new-disks.ts';
+import { type Found, grownText, newDiskFor, onceOnly, waitForNew } from './new-disks.ts';
 import { disksIn, oldDisksIn, undecided, withoutOldVolume } from './old-disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 import { withoutReplaced } from './replaced-members.ts';
@@ -201,11 +196,6 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
-interface Found {
-  readonly claim: ExpectedClaim;
-  readonly snapshot: CloudSnapshot;
-}
-
 function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
   const { found, unclear, choices, lost, ofOthers, dead } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
@@ -254,6 +244,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
     ...(snapshots.some(({ isCopied }) => isCopied) ? sinceText(snapshots, found[0]?.claim) : []),
     ...unsaidText(snapshots),
     ...guessed,
+    ...grownText(found),
     ...unencryptedText(found, seen.classes),
     ...[untriedText(seen.objects) ?? []].flat(),
   ]
@@ -264,7 +255,7 @@ function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned 
   return {
     effect: 'changes',
     items: onceOnly(
-      placed.map((one) => itemOf(one, one.zone ?? '', situation)),
+      placed.map((one) => newDiskFor(one, one.zone ?? '', situation)),
       situation,
     ),
     because: `${counted(found.length, 'claim')} of ${namespace} ${found.length === 1 ? 'has' : 'have'} no volume, but a snapshot${unsaid}`,
@@ -374,20 +365,4 @@ function doubtOf(
     ...newestOfEach(strangers),
   ];
   return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
-}
-
-function itemOf({ claim, snapshot }: Found, zone: string, situation: Situation): Item {
-  const { namespace, name } = claim;
-  const tags = {
-    [OWNER_TAGS.namespace]: namespace,
-    [OWNER_TAGS.name]: name,
-    [STEP_TAG]: situation.address,
-    ...sourceTagOf(snapshot),
-    ...DRIVER_MAY_USE,
-  };
-  // the same in the plan that was reviewed, another one after the next disaster
-  const token = shortDigest(digestOf([situation.address, situation.impactAt ?? '', namespace, name, snapshot.id]));
-  const because = `for claim ${namespace}/${name}, as it was ${snapshot.isCopied ? 'before' : 'at'} ${snapshot.startTime}`;
-  const change = volumeFromSnapshot({ snapshotId: snapshot.id, zone, tags, token, because });
-  return { key: name, changes: [change], ready: 1, because };
 }

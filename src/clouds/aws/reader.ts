@@ -179,6 +179,7 @@ function snapshotOf(one: Snapshot): CloudSnapshot {
     ...(one.StorageTier === 'archive' && { isArchived: true }),
     ...(copiedFrom !== undefined && { copiedFrom }),
     ...(one.Encrypted !== undefined && { encrypted: one.Encrypted }),
+    ...(one.VolumeSize !== undefined && { sizeGiB: one.VolumeSize }),
     ...(one.Progress !== undefined && { progress: one.Progress }),
   };
 }

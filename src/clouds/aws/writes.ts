@@ -48,6 +48,7 @@ export async function commandOf(ec2: EC2Client, write: CloudWrite, DryRun: boole
           AvailabilityZone,
           ClientToken,
           VolumeType: 'gp3',
+          Size: write.sizeGiB,
           TagSpecifications,
           DryRun,
         }),
