@@ -1,4 +1,4 @@
-import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { fieldOf, hasCondition, textAt } from '../inventory/fields.ts';
 import type { Change } from '../model/change.ts';
 import type { JsonObject } from '../model/json.ts';
 import { isDrctlError } from '../model/errors.ts';
@@ -58,9 +58,7 @@ function isReplaced(pod: Thing): boolean {
 
 /** Its program may hang all the same: that is why people delete such a pod. */
 function isReady({ object }: Thing): boolean {
-  return listAt(object, 'status', 'conditions').some(
-    (one) => textAt(one, 'type') === 'Ready' && textAt(one, 'status') === 'True',
-  );
+  return hasCondition(object, 'Ready');
 }
 
 function waitsFor(program: Thing, made: Thing): boolean {

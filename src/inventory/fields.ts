@@ -30,3 +30,13 @@ export function listAt(object: unknown, ...path: readonly (string | number)[]): 
 export function textsAt(object: unknown, ...path: readonly (string | number)[]): readonly string[] {
   return listAt(object, ...path).filter((value) => typeof value === 'string');
 }
+
+/** The entry of `status.conditions` that has this type. */
+export function conditionOf(object: unknown, type: string): unknown {
+  return listAt(object, 'status', 'conditions').find((one) => textAt(one, 'type') === type);
+}
+
+/** Whether the object has a condition of this type, with status True. */
+export function hasCondition(object: unknown, type: string): boolean {
+  return textAt(conditionOf(object, type), 'status') === 'True';
+}

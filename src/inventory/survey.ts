@@ -5,7 +5,7 @@ import type { CloudVolume } from '../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
 import { claimFactsOf, type ClaimFacts } from './claim.ts';
 import { disksIn, type Disk } from './disks.ts';
-import { listAt, textAt } from './fields.ts';
+import { hasCondition, listAt, textAt } from './fields.ts';
 import { notedDisksIn } from './noted-disks.ts';
 import { OLD_ZONE_KEY, pvFactsOf, type PvFacts } from './persistent-volume.ts';
 import { diskKeysOf } from './same-disk.ts';
@@ -192,9 +192,7 @@ function attachmentFactsOf(attachment: KubeObject): AttachmentFacts {
 }
 
 export function nodeFactsOf(node: KubeObject): NodeFacts {
-  const ready = listAt(node, 'status', 'conditions').some(
-    (condition) => textAt(condition, 'type') === 'Ready' && textAt(condition, 'status') === 'True',
-  );
+  const ready = hasCondition(node, 'Ready');
   const cordoned = (node['spec'] as { unschedulable?: boolean } | undefined)?.unschedulable === true;
   const zone = node.metadata.labels?.['topology.kubernetes.io/zone'];
   // those of Kubernetes itself come and go with the state of the node

@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { fieldOf, hasCondition } from '../inventory/fields.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { labelOf, type ObjectRef } from '../model/object-ref.ts';
 import type { Finding } from '../model/proof.ts';
@@ -29,8 +29,7 @@ export async function broughtFindings(brought: readonly ObjectRef[], kube: KubeR
 }
 
 function wrongWith(kind: string, live: KubeObject | undefined): string | undefined {
-  if (kind === 'Job')
-    return listAt(live, 'status', 'conditions').some(isFailure) ? 'was created by this run, and has failed' : undefined;
+  if (kind === 'Job') return hasCondition(live, 'Failed') ? 'was created by this run, and has failed' : undefined;
   if (!live) return 'was brought back by this run, and is gone again';
   const { deletionTimestamp, annotations = {} } = live.metadata;
   if (deletionTimestamp !== undefined) return 'was brought back by this run, and is being deleted';
@@ -38,8 +37,4 @@ function wrongWith(kind: string, live: KubeObject | undefined): string | undefin
   const isPaused =
     kind === 'Schedule' && fieldOf(live, 'spec', 'paused') === true && annotations[HOLD_NOTES.field] === undefined;
   return isPaused ? 'was started by this run, and somebody has paused it. It takes no backup' : undefined;
-}
-
-function isFailure(condition: unknown): boolean {
-  return textAt(condition, 'type') === 'Failed' && textAt(condition, 'status') === 'True';
 }

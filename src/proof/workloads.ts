@@ -1,4 +1,4 @@
-import { fieldOf, listAt, numberAt, textAt } from '../inventory/fields.ts';
+import { fieldOf, hasCondition, listAt, numberAt, textAt } from '../inventory/fields.ts';
 import { type Need, needsOf } from '../inventory/needs.ts';
 import { ordinalsOf } from '../inventory/workloads.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
@@ -141,12 +141,11 @@ export function podOf(pod: KubeObject, meant: readonly Meant[]): Pod {
   const isMeant = meant.some((one) => one.name === name && (one.namespace ?? namespace) === namespace);
   const phase = textAt(pod, 'status', 'phase');
   const conditions = listAt(pod, 'status', 'conditions');
-  const ready = conditions.find((one) => textAt(one, 'type') === 'Ready');
   const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller === true);
   return {
     name,
     // a pod may still be Ready while it shuts down
-    isReady: textAt(ready, 'status') === 'True' && pod.metadata.deletionTimestamp === undefined,
+    isReady: hasCondition(pod, 'Ready') && pod.metadata.deletionTimestamp === undefined,
     labels: pod.metadata.labels,
     claims: claimsIn(listAt(pod, 'spec', 'volumes')),
     ...mountsOf(pod),

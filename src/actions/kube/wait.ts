@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { compile } from '../../expr/compile.ts';
 import { isMissingKey } from '../../expr/expression-error.ts';
-import { listAt, textAt } from '../../inventory/fields.ts';
+import { conditionOf, textAt } from '../../inventory/fields.ts';
 import { readManifests } from '../../inventory/manifests.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
@@ -192,13 +192,13 @@ function stillThere(object: KubeObject): string {
 }
 
 function conditionMissing(object: KubeObject, wanted: string): string | undefined {
-  const [type, status = 'True'] = wanted.split('=');
-  const condition = listAt(object, 'status', 'conditions').find((one) => textAt(one, 'type') === type);
+  const [type = '', status = 'True'] = wanted.split('=');
+  const condition = conditionOf(object, type);
   if (condition !== undefined && textAt(condition, 'status') === status) return undefined;
   const label = labelOfObject(object);
-  if (condition === undefined) return `${label} has no condition ${type ?? ''} yet`;
+  if (condition === undefined) return `${label} has no condition ${type} yet`;
   const why = textAt(condition, 'message') ?? textAt(condition, 'reason');
-  return `${label}: ${type ?? ''} is ${textAt(condition, 'status') ?? 'unset'}${why === undefined ? '' : ` (${why})`}`;
+  return `${label}: ${type} is ${textAt(condition, 'status') ?? 'unset'}${why === undefined ? '' : ` (${why})`}`;
 }
 
 function labelOf({ kind, namespace, name, labelSelector }: Target): string {
