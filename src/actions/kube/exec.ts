@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { listAt, textAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
+import type { Change } from '../../model/change.ts';
 import { DURATION_PATTERN, parseDuration } from '../../model/duration.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
@@ -69,10 +71,12 @@ function nameOf({ pod, statefulSet = '', ordinal = 0 }: Input): string {
   return pod ?? `${statefulSet}-${ordinal}`;
 }
 
-function plan(given: Input, { pod }: Seen, { endpoint }: Situation): Planned {
+function plan(given: Input, { pod }: Seen, { endpoint, done }: Situation): Planned {
   const { namespace, command, expectExit, timeout } = given;
   const ref = { endpoint, apiVersion: 'v1', kind: 'Pod', namespace, name: nameOf(given) };
   const label = labelOf(ref);
+  // its pod may be gone or restarting since, also because of the command
+  if (done?.().some((one) => isRunOf(one, given))) return { effect: 'satisfied', because: 'it is done only once' };
   const next = [showKindOf(ref)];
   if (!pod) return { effect: 'blocked', because: `${label} does not exist`, next };
   const { uid } = pod.metadata;
@@ -88,6 +92,12 @@ function plan(given: Input, { pod }: Seen, { endpoint }: Situation): Planned {
     ...(expectExit !== 0 && { expectExit }),
   });
   return { effect: 'changes', items: [{ key: label, changes: [change], ready: 1, because: command.join(' ') }] };
+}
+
+function isRunOf({ object, body }: Change, given: Input): boolean {
+  const isThere = object.namespace === given.namespace && object.name === nameOf(given);
+  const isInIt = given.container === undefined || body['container'] === given.container;
+  return isThere && isInIt && isDeepStrictEqual(body['argv'], given.command);
 }
 
 /** A pod may have the name of a member and belong to something else, or to nobody. */

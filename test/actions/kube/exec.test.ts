@@ -135,3 +135,23 @@ describe('kube/exec', () => {
     expect(kubeExec.input.safeParse(given).success).toBe(false);
   });
 });
+
+describe('a command that this step has run', async () => {
+  const ran = changesIn(await planIn(kubeExec, TRUE, { objects: [podOf()] }));
+  const done = () => ran;
+
+  it.each([
+    ['is gone', []],
+    ['restarts', [podOf({ waiting: ['kafka'] })]],
+    ['has a second container by now', [podOf({ containers: ['kafka', 'proxy'] })]],
+  ])('is done, though its pod %s', async (_, objects) => {
+    expect((await planIn(kubeExec, TRUE, { objects }, { done })).effect).toBe('satisfied');
+  });
+
+  it.each([{ command: ['false'] }, { pod: 'kafka-2' }, { container: 'proxy' }])(
+    'does not count for a step that was changed to %j',
+    async (changed) => {
+      expect((await planIn(kubeExec, { ...TRUE, ...changed }, { objects: [] }, { done })).effect).toBe('blocked');
+    },
+  );
+});
