@@ -4,7 +4,7 @@ import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 
-const ARGO = 'argoproj.io/v1alpha1';
+export const ARGO = 'argoproj.io/v1alpha1';
 
 const RECOVERED = [
   ['v1', 'PersistentVolumeClaim'],
@@ -31,17 +31,21 @@ export function namespacesOf(application: KubeObject): string[] {
   return listed.flatMap((one) => textAt(one, 'namespace') ?? []);
 }
 
-/** The Applications that deploy to a namespace of this name. None where they may not be listed. */
-export async function applicationsOf(namespace: string, kube: KubeReader): Promise<KubeObject[]> {
+/** The Applications that deploy to a namespace of this name. Undefined where they may not be listed. */
+export async function applicationsOf(namespace: string, kube: KubeReader): Promise<KubeObject[] | undefined> {
   if ((await kube.resource(ARGO, 'Application')) === undefined) return [];
   const listed = kube.facts(ARGO, 'Application', {}, (one) => (namespacesOf(one).includes(namespace) ? [one] : []));
-  return (await unlessForbidden(listed, [])).flat();
+  return (await unlessForbidden(listed, undefined))?.flat();
 }
 
-/** A hub deploys to namespaces of this name on many clusters. Those of its Applications count whose mark is on something here. */
-export async function applicationsOnHub(namespace: string, kube: KubeReader, hub: KubeReader): Promise<KubeObject[]> {
+/** A hub deploys to namespaces of this name on many clusters. Those of its Applications count whose mark is on something here. Undefined as above. */
+export async function applicationsOnHub(
+  namespace: string,
+  kube: KubeReader,
+  hub: KubeReader,
+): Promise<KubeObject[] | undefined> {
   const marks = new Set(hub === kube ? [] : await inRecovered(namespace, kube, marksOn));
   if (marks.size === 0) return [];
   const all = await applicationsOf(namespace, hub);
-  return all.filter((one) => deploysElsewhere(one) && marksOf(one).some((mark) => marks.has(mark)));
+  return all?.filter((one) => deploysElsewhere(one) && marksOf(one).some((mark) => marks.has(mark)));
 }

@@ -5,15 +5,17 @@ import { isCascadePending } from '../inventory/leaving-deployers.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { alongsideFlags } from '../model/alongside.ts';
 import { HOLD_NOTES, holdMarksIn, namespacesOfMark } from '../model/hold-mark.ts';
+import { groupOf } from '../model/object-ref.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { namespacesOf } from './applications.ts';
+import { refusedFinding } from './refused.ts';
 
 const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, ...FLUX_DEPLOYERS];
 
 /**
  * Deployers of these namespaces that are being deleted, or that somebody has started after drctl stopped them. Nobody has asked what they delete, so what
- * looks recovered now may be gone a minute later. Only those on the target's own cluster are looked at, where they may be listed.
+ * looks recovered now may be gone a minute later. Only those on the target's own cluster are looked at.
  */
 export async function deployerFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
   const found = DEPLOYERS.map(async ({ kind, versions }) => {
@@ -22,12 +24,18 @@ export async function deployerFindings(namespaces: readonly string[], kube: Kube
     const listed = kube.facts(version, kind, {}, (one) =>
       placesOf(one).some((place) => namespaces.includes(place)) ? findingsAmong([one]) : [],
     );
-    return (await unlessForbidden(listed, [])).flat();
+    return (await unlessForbidden(listed, undefined))?.flat() ?? [unlistedFinding(kind, version)];
   });
   return (await Promise.all(found)).flat();
 }
 
-/** The same, of deployers that were read elsewhere. */
+/** `where` follows the kind. */
+export function unlistedFinding(kind: string, apiVersion: string, where = ''): Finding {
+  const resource = `${kind.toLowerCase()}s.${groupOf(apiVersion)}`;
+  return refusedFinding('one is about to delete what came back', `${kind}s${where}`, resource);
+}
+
+/** As `deployerFindings`, of deployers that were read elsewhere. */
 export function findingsAmong(deployers: readonly KubeObject[]): Finding[] {
   return [
     ...deployers.filter(isCascadePending).map(leavingFinding),

@@ -20,7 +20,7 @@ import type { Finding } from '../model/proof.ts';
 import type { Prover, Recovered, RecoveredPlace } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
-import { applicationsOf, applicationsOnHub } from './applications.ts';
+import { applicationsOf, applicationsOnHub, ARGO } from './applications.ts';
 import { broughtFindings } from './brought.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
@@ -34,7 +34,7 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
-import { findingsAmong, deployerFindings } from './deployers.ts';
+import { findingsAmong, deployerFindings, unlistedFinding } from './deployers.ts';
 import { overwrittenFindings } from './overwritten.ts';
 import { patroniFindings } from './patroni.ts';
 import { splitFindings } from './split-zones.ts';
@@ -95,9 +95,12 @@ async function aheadIn(
     applicationsOf(namespace, kube),
     applicationsOnHub(namespace, kube, world.kube('argocd')),
   ]);
+  // deployerFindings says so where those of the target's cluster may not be listed
+  const here = await underWayFindings(namespace, [...(own ?? []), ...(onHub ?? [])], kube);
+  const there = onHub ? findingsAmong(onHub) : [unlistedFinding('Application', ARGO, ` on the hub for ${namespace}`)];
   return [
-    ...(await underWayFindings(namespace, [...own, ...onHub], kube)).map((one) => withPlace(one, endpoint, recovered)),
-    ...findingsAmong(onHub).map((one) => withPlace(one, 'argocd', recovered)),
+    ...here.map((one) => withPlace(one, endpoint, recovered)),
+    ...there.map((one) => withPlace(one, 'argocd', recovered)),
   ];
 }
 

@@ -4,6 +4,7 @@ import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeReader } from '../ports/read-world.ts';
 import { type Scratch, wasScratch } from './ground.ts';
+import { refusedFinding } from './refused.ts';
 
 interface Place {
   readonly namespace: string;
@@ -19,7 +20,12 @@ interface Place {
 
 /** Claims that went with their disks, and whose files Velero had copied in the last days before. That copy expires. */
 export function onlyBackedUp(place: Place, kube: KubeReader): Promise<Finding[]> {
-  return unlessForbidden(findingsOf(place, kube), []);
+  const refused = refusedFinding(
+    `a claim of ${place.namespace} is gone whose files Velero has`,
+    'Backups, PodVolumeBackups or DataUploads',
+    'backups.velero.io,podvolumebackups.velero.io,datauploads.velero.io',
+  );
+  return unlessForbidden(findingsOf(place, kube), [refused]);
 }
 
 async function findingsOf(

@@ -7,6 +7,7 @@ import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import type { KubeReader } from '../ports/read-world.ts';
 import { diskOf } from './ground.ts';
+import { refusedFinding } from './refused.ts';
 
 interface Place {
   readonly claims: readonly ClaimFacts[];
@@ -14,8 +15,11 @@ interface Place {
   readonly disks: readonly CloudVolume[] | undefined;
 }
 
-const UNLISTED =
-  'Whether Velero has restored files over old data cannot be told: you may not list its PodVolumeRestores or DataDownloads';
+const UNLISTED = refusedFinding(
+  'Velero has restored files over old data',
+  'PodVolumeRestores or DataDownloads',
+  'podvolumerestores.velero.io,datadownloads.velero.io',
+);
 
 /** Velero restores files into whatever volume a restored pod mounts, also into one that has survived. The claim gets no label for that. */
 export async function overwrittenFindings(
@@ -25,10 +29,7 @@ export async function overwrittenFindings(
 ): Promise<Finding[]> {
   const restores =
     since === undefined || claims.length === 0 ? [] : await unlessForbidden(fileRestoresIn(kube), undefined);
-  if (!restores)
-    return [
-      { state: 'unseen', text: UNLISTED, look: 'kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A' },
-    ];
+  if (!restores) return [UNLISTED];
   const late = restores.filter(({ endedAt, phase }) => phase === 'InProgress' || isMadeAfter(endedAt, since));
   if (late.length === 0) return [];
   const byClaim = new Map(late.map(({ claim, restore }) => [claim, restore]));
