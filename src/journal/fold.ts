@@ -14,7 +14,7 @@ export interface RunState {
   readonly opened?: RunOpened;
   readonly openedAt?: string;
   /** The definitions that a person has replaced, the oldest first. `opened` has the one that was accepted last. */
-  readonly replaced?: readonly RunOpened[];
+  readonly replaced?: readonly Replaced[];
   /** What `--manifests` has named at the last resume. */
   readonly manifestsAt?: string | undefined;
   readonly epoch: number;
@@ -44,8 +44,13 @@ export interface RunState {
   readonly choices: Readonly<Record<string, string>>;
   /** Accepted, skipped, overridden, gone on in spite of a broken hold: a run with any of these never "succeeded" plainly. */
   readonly exceptions: readonly Exception[];
-  /** Whether a step (or, without one, any step) has begun Changes after that line. */
+  /** Whether a step (or, without one, any step) has begun Changes after that line. An undo is no step: it acts on no approval of the run. */
   actedSince(seq: number, step?: string): boolean;
+}
+
+interface Replaced extends RunOpened {
+  /** The line of the answer that has replaced it. */
+  readonly until: number;
 }
 
 interface AskedQuestion {
@@ -115,7 +120,9 @@ export function extendRun(from: Omit<RunState, 'actedSince'>, lines: readonly Jo
     openQuestions: draft.openQuestions.filter(isOfHere),
     actedSince: (seq, step) =>
       Object.values(steps).some(
-        (one) => (step === undefined || one.id === step) && one.changes.some((change) => change.seq > seq),
+        (one) =>
+          (step === undefined ? !one.id.endsWith(':undo') : one.id === step) &&
+          one.changes.some((change) => change.seq > seq),
       ),
   };
 }
@@ -253,14 +260,14 @@ function foldAnswer(
 
 /** The answer holds the new definition. So it also counts after `drctl answer`, and for a colleague who resumes. */
 function redefinedBy(
-  { kind, answer }: AnsweredQuestion,
+  { kind, answer, seq }: AnsweredQuestion,
   { opened, replaced = [] }: Draft,
 ): Pick<Draft, 'opened' | 'replaced'> {
   if (kind !== 'definition' || !opened || !isJsonObject(answer.data)) return {};
   const definition = answer.data as unknown as Definition;
   // a step that was taken out may have left Changes
   const stepTitles = { ...opened.stepTitles, ...definition.stepTitles };
-  return { opened: { ...opened, ...definition, stepTitles }, replaced: [...replaced, opened] };
+  return { opened: { ...opened, ...definition, stepTitles }, replaced: [...replaced, { ...opened, until: seq }] };
 }
 
 /** `--skip` answers no question. */

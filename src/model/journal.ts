@@ -2,7 +2,7 @@ import type { Change } from './change.ts';
 import type { Digest } from './digest.ts';
 import type { Contexts } from './in-context.ts';
 import type { Json } from './json.ts';
-import type { Finding } from './proof.ts';
+import type { Finding, RecoveredPlace } from './proof.ts';
 import type { Answer, Question } from './question.ts';
 import type { Identity } from './target.ts';
 import type { Told } from './told.ts';
@@ -90,6 +90,8 @@ export type JournalEvent =
       /** Data that is not there any more, although the step is done. */
       readonly lost?: string;
       readonly output?: Json;
+      /** What it was to bring back. The last look checks that, also after the step was edited or taken out. */
+      readonly recovered?: readonly RecoveredPlace[];
     }
   /** What somebody else did beside a step that still holds. With `isLost: true`, it replaces what the step has told as lost; `false` takes that back. */
   | { readonly type: 'step.noticed'; readonly step: string; readonly because: string; readonly isLost?: boolean }

@@ -1,3 +1,10 @@
+/** A namespace that a run was to bring back. */
+export interface RecoveredPlace {
+  /** A target may have a second cluster, for its Argo CD. */
+  readonly endpoint: 'cluster' | 'argocd';
+  readonly namespace: string;
+}
+
 /** One thing that a run was to bring back, as the last look found it. */
 export interface Finding {
   /** `unseen`: it could not be looked at, so nobody knows. */

@@ -25,6 +25,28 @@ export async function movedManifests(
   return found.flat().map((file) => ({ ...file, path: join(then, relative(now, file.path)) }));
 }
 
+/** A world in which those of `paths` cannot be read of which `here` had none of the `files`. The old place may still be there, and nobody has approved it. */
+export function withoutOldPlace(
+  world: ReadWorld,
+  paths: readonly string[],
+  files: readonly string[],
+  here: string,
+): ReadWorld {
+  const missing = paths.filter((path) => !files.some((file) => isWithin(file, path)));
+  const refusal = (path: string) =>
+    new DrctlError('FilesUnreadable', 'user', `--manifests ${here} has nothing in place of ${path}`, {
+      nextSteps: ['add these manifests there, and resume with --manifests, --accept-definition and --because'],
+    });
+  return {
+    ...world,
+    files: (path) => (missing.includes(resolve(path)) ? Promise.reject(refusal(path)) : world.files(path)),
+  };
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return relative(folder, path).split(sep)[0] !== '..';
+}
+
 function unlessMissing(error: unknown): readonly SourceFile[] {
   if (error instanceof Error && textAt(error.cause, 'code') === 'ENOENT') return [];
   throw error;
@@ -32,6 +54,6 @@ function unlessMissing(error: unknown): readonly SourceFile[] {
 
 /** The deepest of `path` and its parents that has all of `paths`. */
 function rootOf(path: string, paths: readonly string[]): string {
-  const hasAll = paths.every((one) => relative(path, one).split(sep)[0] !== '..');
+  const hasAll = paths.every((one) => isWithin(one, path));
   return hasAll ? path : rootOf(dirname(path), paths);
 }

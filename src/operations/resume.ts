@@ -13,6 +13,7 @@ import { compareRunbooks, outlineOf, frameDifferences } from '../runbook/compare
 import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
 import type { GivenImpact } from './impact.ts';
+import { assertChoicesStay, lateEdits } from './late-edits.ts';
 import { findRun } from './runs.ts';
 import { backupReaders, driveRequestOf, openSession, type Overrides } from './session.ts';
 import { assertNotCarriedOut } from './taken-back.ts';
@@ -47,6 +48,8 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   const target = targetOfRun(opened, tools);
   const pinned = await pinnedRunbook(opened, store, tools);
   const now = runbookNow(opened, pinned, tools);
+  const edit = { before: pinned.runbook, now: now.runbook };
+  assertChoicesStay(id, edit, state);
   if (command.backup !== undefined) assertRestores(id, now.runbook, state, tools);
   const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
   const manifestsAt = command.manifestsAt !== undefined && { manifestsAt: resolve(command.manifestsAt) };
@@ -89,6 +92,7 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
         ),
         ...frameDifferences(pinned.runbook, now.runbook),
       ],
+      tooLate: lateEdits(edit, state, parameters, tools),
       ...(command.because !== undefined && { because: command.because }),
     });
   } finally {

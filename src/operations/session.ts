@@ -11,7 +11,7 @@ import type { DriveRequest } from '../engine/runs/drive.ts';
 import type { SourceFile } from '../ports/read-world.ts';
 import { baseOf, environmentOf, instancesOf } from '../engine/planning/environment.ts';
 import { actionOf } from '../engine/planning/look.ts';
-import { movedManifests } from './moved-manifests.ts';
+import { movedManifests, withoutOldPlace } from './moved-manifests.ts';
 import { savedEarlier } from './saved-earlier.ts';
 import { assertRegion } from './region.ts';
 import { impactByTarget, type GivenImpact, type ImpactByTarget } from './impact.ts';
@@ -56,6 +56,7 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
     now: tools.clock.now(),
   };
   const saved = await savedEarlier(asked, await tools.store());
+  const paths = manifestPaths(request, tools);
   const pinned = new Map<string, string>(Object.entries(request.pinned ?? {}));
   const opened = await tools.openWorld(request.target, {
     pinned,
@@ -74,15 +75,18 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
   try {
     impact = await impactByTarget(request, opened.world);
     await assertRegion(request.target.name, opened.world);
-    for (const file of await manifestsOf(request, manifestPaths(request, tools), opened.world))
-      pinned.set(file.path, file.text);
+    for (const file of await manifestsOf(request, paths, opened.world)) pinned.set(file.path, file.text);
   } catch (error) {
     await opened.close();
     throw error;
   }
   if (impact.warning !== undefined)
     tools.host.tell({ code: 'warning', level: 'warning', data: { because: impact.warning } });
-  return { ...session, manifests: Object.fromEntries(pinned), ...impact };
+  const { manifestsAt } = request;
+  const moved = manifestsAt !== undefined && {
+    opened: { ...opened, world: withoutOldPlace(opened.world, paths, [...pinned.keys()], manifestsAt) },
+  };
+  return { ...session, ...moved, manifests: Object.fromEntries(pinned), ...impact };
 }
 
 /** The ids of the steps that follow `--backup`. */

@@ -2,7 +2,9 @@ import type { JsonObject } from '../model/json.ts';
 import type { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { runUndo } from '../engine/runs/undo.ts';
-import { baseOf } from '../engine/planning/environment.ts';
+import { stepToUndo } from './step-to-undo.ts';
+import { doneIn } from '../engine/steps/undo-step.ts';
+import { definitionAt } from '../journal/edits.ts';
 import { foldRun } from '../journal/fold.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { laterRunOf } from './later-run.ts';
@@ -23,8 +25,8 @@ export interface UndoCommand {
 }
 
 /**
- * Takes a step of a run back, finished or not. What to reverse stands in the journal, so the runbook is the one that the run
- * has pinned, and no manifest is read: an undo must not fail because a file is gone since.
+ * Takes a step of a run back, finished or not. What to reverse stands in the journal, so the runbook is the one by which the step
+ * acted, and no manifest is read: an undo must not fail because a file is gone since.
  */
 export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunResult> {
   const store = await tools.store();
@@ -32,10 +34,9 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
   const state = foldRun((await store.read(run)).lines);
   const opened = openedOf(run, state);
   const target = targetOfRun(opened, tools);
-  // the step may have been taken out of the runbook since
-  const defined = [...(state.replaced ?? []), opened].findLast(({ stepDigests }) =>
-    Object.hasOwn(stepDigests, baseOf(command.step ?? '')),
-  );
+  const step = stepToUndo(state, { run, kinds: tools.kinds }, command.step);
+  // the step may have been edited since it made its Changes, or taken out of the runbook
+  const defined = definitionAt(state, doneIn(state, step)[0]?.seq ?? Infinity);
   const pinned = await pinnedRunbook(defined ?? opened, store, tools);
   const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
   const world = await tools.openWorld(target, { userAgent: run });
@@ -61,7 +62,7 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
     return await runUndo({
       ...drive,
       run,
-      step: command.step,
+      step,
       laterRun: await laterRunOf(state, store),
       takeOver: command.takeOver,
       ...(command.because !== undefined && { because: command.because }),

@@ -1,16 +1,10 @@
 import type { Contexts } from '../model/in-context.ts';
 import type { ObjectRef } from '../model/object-ref.ts';
-import type { Finding } from '../model/proof.ts';
+import type { Finding, RecoveredPlace } from '../model/proof.ts';
 import type { OwnCluster } from '../model/target.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
 import type { VolumesFlags } from '../model/volumes-command.ts';
 import type { ReadWorld } from './read-world.ts';
-
-export interface RecoveredPlace {
-  /** A target may have a second cluster, for its Argo CD. */
-  readonly endpoint: 'cluster' | 'argocd';
-  readonly namespace: string;
-}
 
 /** A claim of which the plan said that a Change may delete it. */
 export interface EndangeredClaim {

@@ -118,6 +118,8 @@ describe('the plan', () => {
       '          3 Back in service (cannot start yet)',
       'WORST     Later: Stops (replicas → 0): Deployment web (3).',
       '          Deletes nothing, apart from what is blocked.',
+      '          Runs as a check, with effects that drctl cannot see: curl --fail',
+      '          https://shop.example.com/healthz',
       'ASKS YOU  About 3 times: 2 yes or no, 1 name to type.',
       'LATER     1 of 6 steps are planned later. Their stops or deletions ask first.',
     ]);

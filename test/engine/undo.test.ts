@@ -3,14 +3,17 @@ import { DrctlError } from '../../src/model/errors.ts';
 import type { Question } from '../../src/model/question.ts';
 import { planUndo } from '../../src/engine/steps/undo-step.ts';
 import { runUndo } from '../../src/engine/runs/undo.ts';
+import { stepToUndo } from '../../src/operations/step-to-undo.ts';
 import { Crashing, Dead } from '../crash/crashing.ts';
 import type { KubeResource } from '../../src/ports/read-world.ts';
 import { Bench, boxCheck, runbookOf, type DriveOptions } from './world/bench.ts';
 import { answers } from './world/host.ts';
 import { TOY_KINDS } from './world/toy-kinds.ts';
 
-const undo = (bench: Bench, step: string, options: DriveOptions = {}) =>
-  runUndo({ ...bench.request(options), run: 'run-1', step, takeOver: options.takeOver ?? false });
+const undo = async (bench: Bench, name: string, options: DriveOptions = {}) => {
+  const step = stepToUndo(bench.state(), { run: 'run-1', kinds: TOY_KINDS }, name);
+  return runUndo({ ...bench.request(options), run: 'run-1', step, takeOver: options.takeOver ?? false });
+};
 
 /** The first Change is taken back, and then the process dies: it says nothing more, not even that it stopped. */
 async function killedUndo(bench: Bench): Promise<void> {

@@ -90,7 +90,10 @@ export function planSections(plan: Plan): (readonly [label: string, texts: reado
     ['WRONG', wrongTexts(steps.filter(isOpen))],
     ['NO NEED', isIdle ? [] : needlessTexts(needless)],
     ['WILL DO', willDoTexts(plan)],
-    ['WORST', isIdle ? [] : worstTexts(steps, new Set(needless.flatMap((one) => one.steps)))],
+    [
+      'WORST',
+      [...(isIdle ? [] : worstTexts(steps, new Set(needless.flatMap((one) => one.steps)))), ...checkTexts(steps)],
+    ],
     ['ASKS YOU', asksTexts(steps)],
     ['LATER', laterTexts(steps)],
     ['NOTE', noteTexts(plan, steps)],
@@ -202,6 +205,12 @@ function worstTexts(steps: readonly PlannedStep[], needless: ReadonlySet<Planned
     ...(hidden.length === 0 ? [] : [`drctl cannot see the effects of: ${hidden.map(({ title }) => title).join(', ')}`]),
     ...(deletes || followed.length > 0 ? [] : [harmlessText(steps, bad.length + hidden.length === 0)]),
   ].map((text) => `${text}.`);
+}
+
+/** A yes to the plan approves these commands, so none is left out. */
+function checkTexts(steps: readonly PlannedStep[]): string[] {
+  const commands = new Set(steps.flatMap(({ opaqueChecks = [] }) => opaqueChecks));
+  return [...commands].map((one) => `Runs as a check, with effects that drctl cannot see: ${one}`);
 }
 
 /**

@@ -206,7 +206,6 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
     ...('wrong' in found && found.wrong !== undefined && { wrong: found.wrong }),
     ...(step.gate && { gate: gateNameOf(step.gate) }),
     ...(step.until !== undefined && { hold: step.until }),
-    ...opaqueChecks(look),
     ...(actionOf(out.catalogue, step.uses).recovers && { recovers: true as const }),
     ...((protects(look, out) || failsToProtect(look, out)) && { protects: true as const }),
     ...('next' in found && found.next.length > 0 && { next: found.next.map((one) => asTyped(one, step, id, out)) }),
@@ -263,13 +262,6 @@ function failsToProtect({ instance, input, found }: Look, out: PlanContext): boo
 /** The step's upper bound; empty while its input is not known. */
 export function touchesOf(look: Look, out: PlanContext): ReturnType<Action<ReadWorld>['touches']> {
   return look.input === undefined ? [] : actionOf(out.catalogue, look.instance.step.uses).touches(look.input);
-}
-
-function opaqueChecks(look: Look): { opaqueChecks?: readonly string[] } {
-  const commands = look.instance.step.verify.flatMap((one) =>
-    one.check.kind === 'command' ? [one.check.argv.join(' ')] : [],
-  );
-  return commands.length === 0 ? {} : { opaqueChecks: commands };
 }
 
 export function gateNameOf(gate: Gate): 'confirm' | 'type-target' | 'checklist' | 'choose' {

@@ -34,6 +34,7 @@ import {
 } from './look.ts';
 import { phasesWithConsequences } from './foreseen.ts';
 import { blockedOverBudget } from './budget.ts';
+import { checkCommandsOf } from './check-commands.ts';
 import { maskEarlier } from './mask.ts';
 
 export interface PlanRequest {
@@ -176,14 +177,18 @@ async function planStep(
   limit: ReturnType<typeof pLimit>,
 ): Promise<PlannedStep[]> {
   const instances = instancesOf(step, env, out.expressions);
-  if ('waitsFor' in instances)
-    return [plannedStepOf({ instance: { id: step.id, step }, found: withoutValue(instances) }, out)];
+  const withChecks = (look: Look): PlannedStep => {
+    const when = conditionOf(look.instance, env, out.expressions);
+    const opaqueChecks = 'value' in when && !when.value ? [] : checkCommandsOf(look.instance, env, out.expressions);
+    return { ...plannedStepOf(look, out), ...(opaqueChecks.length > 0 && { opaqueChecks }) };
+  };
+  if ('waitsFor' in instances) return [withChecks({ instance: { id: step.id, step }, found: withoutValue(instances) })];
   return Promise.all(
     instances.map((instance) =>
       limit(async () => {
         const look = await lookUnlessSettled(instance, env, out, onceDone);
         looks.set(instance.id, look);
-        const planned = plannedStepOf(look, out);
+        const planned = withChecks(look);
         out.onStep?.(planned);
         // it is to protect as soon as its server answers, within its envelope
         return planned.protects && isTooSlow(look.cannotSee)

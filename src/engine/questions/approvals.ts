@@ -20,6 +20,7 @@ export class Approvals {
   readonly #blobs: Blobs;
   readonly #bySteps = new Map<string, StoredApproval>();
   readonly #order = new Map<string, string[]>();
+  readonly #checks = new Map<string, readonly string[]>();
 
   constructor(blobs: Blobs) {
     this.#blobs = blobs;
@@ -41,6 +42,7 @@ export class Approvals {
       // a plan file may say anything: a step with nothing to do was shown without Changes, and approves none
       const items = step.effect === 'satisfied' ? [] : step.items;
       this.#bySteps.set(step.id, { items, envelope, since });
+      if (step.opaqueChecks) this.#checks.set(step.id, step.opaqueChecks);
       const order = this.#order.get(step.id) ?? [];
       this.#order.set(step.id, [...new Set([...order, ...items.map((item) => item.key)])]);
     }
@@ -51,6 +53,11 @@ export class Approvals {
     const own = this.#bySteps.get(instance);
     const parent: readonly Scope[] = instance === step ? [] : (this.#bySteps.get(step)?.envelope ?? []);
     return { items: own?.items ?? [], envelope: [...(own?.envelope ?? []), ...parent], since: own?.since ?? 0 };
+  }
+
+  /** The commands among its checks that a plan has shown. Under `forEach`, also those shown while the keys were unknown. */
+  checksOf(instance: string): readonly string[] {
+    return this.#checks.get(instance) ?? this.#checks.get(baseOf(instance)) ?? [];
   }
 
   /** What was approved of a step, whichever of its `forEach` keys it was for. */
@@ -90,7 +97,10 @@ interface ApprovalBlob {
   readonly phases: Plan['phases'];
 }
 
-/** Steps outside their phases: what is approved beside the whole plan. */
+/** Steps outside their phases: what is approved beside the whole plan. Such a question does not show the commands of their checks. */
 export function alone(...steps: readonly PlannedStep[]): PlannedPhase[] {
-  return steps.map((step) => ({ id: step.phase, title: '', needs: [], steps: [step] }));
+  return steps.map((planned) => {
+    const { opaqueChecks: _, ...step } = planned;
+    return { id: step.phase, title: '', needs: [], steps: [step] };
+  });
 }

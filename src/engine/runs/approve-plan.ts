@@ -28,13 +28,14 @@ interface Outlook {
   readonly protection: readonly PlannedStep[];
 }
 
-/** One question about the whole plan. Nothing to do is no question, unless a command would run to check that. */
+/** One question about the whole plan. Nothing to do is no question, unless a command would run to check that, or the run came from an archive. */
 export async function approvePlan(
   plan: Plan,
   context: RunContext,
   { reviewed, ...outlook }: Outlook & { readonly reviewed?: Plan | undefined },
 ): Promise<boolean> {
-  if (stepsOf(plan).every((step) => step.effect === 'satisfied' && step.opaqueChecks === undefined)) return true;
+  const isIdle = stepsOf(plan).every((step) => step.effect === 'satisfied' && step.opaqueChecks === undefined);
+  if (isIdle && context.recorder.state.carriedTo === 0) return true;
   const subject = reviewed ?? plan;
   // Nothing is approved unseen: the host lays out what the question is about.
   context.host.tell({ code: 'run.planned', level: 'info', data: { plan: subject as unknown as Json } });
@@ -89,7 +90,10 @@ function planCard(plan: Plan, target: string, differences: readonly string[]): C
     what: Object.entries(plan.summary.byRisk).flatMap(([risk, count]) =>
       count > 0 ? [{ label: risk, count, risk: risk as keyof Plan['summary']['byRisk'] }] : [],
     ),
-    does: doesOf(stepsOf(plan).flatMap((step) => changesOf(step))),
+    does: [
+      ...doesOf(stepsOf(plan).flatMap((step) => changesOf(step))),
+      ...stepsOf(plan).flatMap(({ opaqueChecks = [] }) => opaqueChecks.map((one) => `Runs as a check: ${one}`)),
+    ],
     details: [
       ...differences,
       ...stepsOf(plan)

@@ -18,6 +18,7 @@ export function carriedNote(state: RunState): string {
       ? []
       : [`These steps ended there: ${ended.map(({ id, end = '' }) => `${id} (${end})`).join(', ')}.`]),
     ...Object.entries(skippedBefore(state)).map(([step, because]) => `${step} stays left out: ${because}.`),
+    ...Object.entries(state.choices).map(([step, answer]) => `At ${step}, "${answer}" was chosen there.`),
     ...Object.entries(opened.choices ?? {}).map(([claim, volume]) => `${volume} was chosen there for ${claim}.`),
     ...(opened.backup === undefined ? [] : [`Backup ${opened.backup} was chosen there.`]),
     ...(opened.lostClusters ?? []).map((name) => `This cluster takes the place of ${name}, as was said there.`),

@@ -15,6 +15,8 @@ export interface DefinitionTexts {
 export interface Compared extends DefinitionTexts {
   /** How the runbook as it is now differs from the pinned one, by step id. */
   readonly differences: readonly string[];
+  /** A sentence for each edit that this run does not follow. */
+  readonly tooLate?: readonly string[];
 }
 
 /** Puts the texts into the store, and returns their digests as the journal keeps them. */
@@ -57,7 +59,7 @@ const MOVED =
  * later resume goes back to the old one unasked.
  */
 export async function sameDefinition(
-  context: Pick<RunContext, 'asker' | 'recorder'>,
+  context: Pick<RunContext, 'asker' | 'host' | 'recorder'>,
   request: RunRequest & Compared,
 ): Promise<boolean> {
   const { opened, replaced } = context.recorder.state;
@@ -69,6 +71,9 @@ export async function sameDefinition(
     else if (digestOfText(request.manifests[path]) !== digest) differences.push(`manifest ${path}: changed`);
   for (const path of Object.keys(request.manifests))
     if (opened?.manifests[path] === undefined) differences.push(`manifest ${path}: added`);
+  const tooLate = (request.tooLate ?? []).map((one) => `NOT FOLLOWED: ${one}`);
+  // also where a flag answers, or nothing is asked
+  for (const because of tooLate) context.host.tell({ code: 'warning', level: 'warning', data: { because } });
   if (differences.length === 0) return true;
   const known = Object.keys(opened?.manifests ?? {});
   const isMoved = known.length > 0 && known.every((path) => request.manifests[path] === undefined);
@@ -83,7 +88,7 @@ export async function sameDefinition(
         now: request.runbook.digest,
         manifests: Object.entries(request.manifests).map(([path, text]) => [path, digestOfText(text)]),
       },
-      text: `${isMoved ? MOVED : ''}${replaced === undefined ? 'What this run was started with' : 'What was last accepted for this run'} has changed since:\n${differences.map((one) => `  ${one}`).join('\n')}\nGo on with what is here now?`,
+      text: `${isMoved ? MOVED : ''}${replaced === undefined ? 'What this run was started with' : 'What was last accepted for this run'} has changed since:\n${[...differences, ...tooLate].map((one) => `  ${one}`).join('\n')}\nGo on with what is here now?`,
       choices: [
         { value: 'accept-definition', label: 'go on with it as it is now', reason: true, data },
         { value: 'no', label: 'stop here' },

@@ -40,7 +40,10 @@ export async function findRegressed(context: RunContext, among = endedInstances(
       preparesChoice(step, context) ||
       (planned.lasting === true && state.end === 'satisfied' && !isAnyBack(context));
     const isInDoubt = planned.effect === 'blocked' && isNeeded && !look.cannotSee;
-    const isCheck = step.verify.length > 0 || touchesOf(look, context.planning).every(({ atMost }) => atMost === 0);
+    const isCheck =
+      step.verify.length > 0 ||
+      step.gate?.at === 'after' ||
+      touchesOf(look, context.planning).every(({ atMost }) => atMost === 0);
     const why = planned.because === '' ? '' : `: ${planned.because}`;
     if (isInDoubt) found.push(await regress(instance, `a decision${why}`, context));
     else if (!changesOf(planned).every((change) => isTakenFurther(change, instance, context)))

@@ -9,12 +9,11 @@ import { conduct, runContextOf, endingNow, type RunRequest } from './drive.ts';
 import { endingOfError, type Ending, type RunResult } from './outcome.ts';
 import { outwaitOldDriver, waitForOldWrites } from './resume.ts';
 import { driverWordOf } from './run.ts';
-import { stepToUndo } from './step-to-undo.ts';
 import { undoStep, type Undone } from '../steps/undo-step.ts';
 
 export interface UndoRequest extends RunRequest {
-  /** Its id or its title. Without one the error lists what can be undone. */
-  readonly step: string | undefined;
+  /** Its id. */
+  readonly step: string;
   /** A run that was opened on the cluster after this one. */
   readonly laterRun?: string | undefined;
   readonly takeOver: boolean;
@@ -25,7 +24,7 @@ export interface UndoRequest extends RunRequest {
 export async function runUndo(given: UndoRequest): Promise<RunResult> {
   const { store, run, driver } = given;
   const before = foldRun((await store.read(run)).lines);
-  const request = { ...given, ...besideWhich(before), step: stepToUndo(before, given, given.step) };
+  const request = { ...given, ...besideWhich(before) };
   const uid = before.opened?.target.identity.cluster.kubeSystemUid;
   const journal = await store.take(run, driver, { takeOver: request.takeOver });
   if (uid !== undefined)

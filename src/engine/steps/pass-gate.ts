@@ -10,8 +10,9 @@ import { hasUnknown, unknownText } from '../planning/foreseen.ts';
 import type { Ask } from '../questions/question.ts';
 import { hasNewDoubt, lookAtData, withDoubts } from './data-doubts.ts';
 import { watchForAnswers } from './late-answers.ts';
+import { dataPlacedAt } from './outdated-tasks.ts';
 import type { StepLoop } from './step-loop.ts';
-import { verdictOn } from './verdict.ts';
+import { doneChangesOf, verdictOn } from './verdict.ts';
 
 /** The questions before a step. They come a second time only for a doubt about the data. False: the run drains. */
 export async function passGate(planned: PlannedStep, loop: StepLoop): Promise<boolean> {
@@ -84,12 +85,22 @@ function movedAtGate(gate: Gate, planned: PlannedStep, { instance, context, regr
 /** Whether a yes also covers what the step plans. With `moved` it does, and the question begins with that text. */
 type Covers = boolean | { readonly moved: string };
 
-/** False: the run drains. */
-export async function askGate(
+/**
+ * The gate behind a step. A yes is about the data that is in place now, so it does not count once this step or an earlier one has
+ * written again. A choice stays: later steps have followed it. False: the run drains.
+ */
+export function passGateBehind(gate: Gate, planned: PlannedStep, { instance, context }: StepLoop): Promise<boolean> {
+  const written = Math.max(doneChangesOf(instance, context).at(-1)?.seq ?? 0, dataPlacedAt(instance, context));
+  return askGate(gate, planned, context, false, gate.choose ? undefined : written);
+}
+
+/** `written` is the line of the journal up to which the answer judges what was done. False: the run drains. */
+async function askGate(
   gate: Gate,
   planned: PlannedStep,
   context: Pick<RunContext, 'asker' | 'doubtsAboutData' | 'host' | 'recorder' | 'target'>,
-  approves: Covers = false,
+  approves: Covers,
+  written?: number,
 ): Promise<boolean> {
   const { asker, recorder, target } = context;
   const isBegun = (recorder.state.steps[planned.id]?.changes.length ?? 0) > 0;
@@ -99,7 +110,7 @@ export async function askGate(
   for (;;) {
     const isStale = watchForAnswers(context);
     const whenNo = `"no" at ${planned.title}; ${after}${doubts ? `\n${doubts.text}` : ''}${instead}`;
-    for (const ask of questionsOf(gate, planned, target.name, approves))
+    for (const ask of questionsOf(gate, planned, target.name, approves, written))
       if (!(await asker.agrees(withDoubts(ask, doubts), whenNo))) return false;
     // the question may have been open for hours
     const now = gate.checkData && isStale() ? await lookAtData(planned.id, context) : undefined;
@@ -109,9 +120,9 @@ export async function askGate(
 }
 
 /** In the order asked. Each is about exactly what the step would do. */
-function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: Covers): Ask[] {
+function questionsOf(gate: Gate, planned: PlannedStep, target: string, approves: Covers, written?: number): Ask[] {
   const moved = typeof approves === 'object' ? `${approves.moved}. ` : '';
-  const about = subjectOf(planned);
+  const about = { ...subjectOf(planned), ...(written && { written }) };
   const key = /\[(.+)\]$/.exec(planned.id)?.[1];
   const text = `${unknownText(changesOf(planned))}${moved}${key === undefined ? '' : `For ${key}: `}${gate.message ?? `${planned.title}?`}`;
   const asks: Ask[] = [];
@@ -155,7 +166,7 @@ function notNow(answers: Readonly<Record<string, string>>): Choice[] {
 }
 
 /** What is being decided: the step, its items and their Changes; not the wording, not the clock. */
-function subjectOf(step: PlannedStep): unknown {
+function subjectOf(step: PlannedStep): object {
   return {
     step: step.id,
     items: step.items.map((item) => ({ key: item.key, changes: item.changes })),

@@ -8,7 +8,7 @@ import type { RunContext } from './run-context.ts';
 import { converge } from './converge.ts';
 import { conditionOf, leftOutBecause, type Instance } from '../planning/environment.ts';
 import { probeOpen } from '../performing/execute.ts';
-import { askGate, filledGate } from './pass-gate.ts';
+import { filledGate, passGateBehind } from './pass-gate.ts';
 import { StepLoop } from './step-loop.ts';
 import { askTrouble, type Turn } from './ask-trouble.ts';
 import { verifyStep } from './verify.ts';
@@ -105,7 +105,7 @@ async function finishStep(loop: StepLoop): Promise<StepOutcome | 'again'> {
     if (turn !== 'wait') return 'ended';
   }
   const gate = filledGate(instance, context);
-  if (gate?.at === 'after' && !(await askGate(gate, emptyPlan(instance), context))) return 'stopped';
+  if (gate?.at === 'after' && !(await passGateBehind(gate, emptyPlan(instance), loop))) return 'stopped';
   const did = doneChanges(context.recorder.state.steps[instance.id]).length;
   const because = [did > 0 ? counted(did, 'change') : 'nothing to do', loop.because]
     .filter((one) => one !== '')

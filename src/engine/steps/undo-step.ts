@@ -5,6 +5,7 @@ import { UNDONE } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { PlannedStep } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
+import { isEditedSince } from '../../journal/edits.ts';
 import { spentChanges, type ChangeState, type RunState } from '../../journal/fold.ts';
 import { CANNOT_SEE, type ReadWorld } from '../../ports/read-world.ts';
 import type { ChangeKind } from '../../ports/change-kind.ts';
@@ -86,7 +87,8 @@ function instancesIn(state: Pick<RunState, 'steps'>, step: string): RunState['st
   return Object.values(state.steps).filter((one) => one.id === step || one.id.startsWith(`${step}[`));
 }
 
-function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
+/** The Changes of a step that were made, the oldest first. */
+export function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
   return instancesIn(state, step)
     .flatMap((one) => [...one.changes])
     .filter((one) => one.outcome === 'done' || one.outcome === 'settled-done')
@@ -170,12 +172,23 @@ async function isAgreed(
   for (;;) {
     const needed = await untilSeen(needs, instance, patience, context);
     if (needed === 'stopped') return false;
-    const objections = [...relied, ...needed, ...(await objectionsTo(step, changes, context))];
+    const objections = [
+      ...relied,
+      ...editedBetween(step, context),
+      ...needed,
+      ...(await objectionsTo(step, changes, context)),
+    ];
     if (agreed && objections.every((one) => agreed?.includes(one))) return true;
     const whenNo = `undo of ${step} was declined; nothing was undone`;
     if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return false;
     agreed = objections;
   }
+}
+
+/** The checks go by one definition of the step. They say nothing of Changes that it has made by another one. */
+function editedBetween(step: string, { recorder: { state }, runbook }: RunContext): string[] {
+  const isEdited = doneIn(state, step).some(({ seq }) => isEditedSince(state, baseOf(step), seq, runbook.stepDigests));
+  return isEdited ? ['the step was edited between its changes, and drctl has checked only the earlier ones'] : [];
 }
 
 /** Asked before anybody is, and before the first write: half an undo is worse than none. */

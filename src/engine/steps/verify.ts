@@ -6,6 +6,7 @@ import type { CommandAnswer } from '../../ports/door.ts';
 import { formatDuration } from '../../model/duration.ts';
 import type { Checked, RunContext } from './run-context.ts';
 import { pauseAfter, Stopwatch } from '../time.ts';
+import { checkCommandsOf } from '../planning/check-commands.ts';
 import type { Environment, Instance } from '../planning/environment.ts';
 import { Pace, type Paced } from './pace.ts';
 
@@ -29,6 +30,8 @@ export async function verifyStep(
   const specs = instance.step.verify.filter((spec) => !between || (spec.over === 'items' && concerns(spec, over)));
   if (specs.length === 0) return true;
   const env = context.environment();
+  if (!(await areCommandsApproved({ ...instance, step: { ...instance.step, verify: specs } }, env, context)))
+    return false;
   const scoped = instance.each ? { ...env, each: instance.each } : env;
   const results = await Promise.all(specs.map((spec) => pollCheck(instance.id, spec, scoped, over, context)));
   if (context.drain.active && results.some((one) => !one.passed)) return false;
@@ -48,6 +51,26 @@ export async function verifyStep(
       data: { ...result },
     });
   return passed;
+}
+
+/** A command may do anything. So it runs only as somebody has seen it, whatever brought it here: an edit, an archive, an output. False: the run drains. */
+async function areCommandsApproved(instance: Instance, env: Environment, context: RunContext): Promise<boolean> {
+  const { id, step } = instance;
+  const shown = context.approvals.checksOf(id);
+  const commands = checkCommandsOf(instance, env, context.planning.expressions).filter((one) => !shown.includes(one));
+  if (commands.length === 0) return true;
+  // only a value was open in the plan: a flag may answer that, as it may for a Change that is known late
+  const wasOpen = shown.some((one) => one.includes('${{'));
+  const why = wasOpen ? 'Only now are its values known' : 'The plan that you approved did not show this';
+  return context.asker.agrees(
+    {
+      kind: wasOpen ? 'confirm' : 'moved',
+      step: id,
+      about: { step: id, commands },
+      text: `Run this to check "${step.title}"? ${why}. drctl cannot see its effects:\n${commands.map((one) => `  ${one}`).join('\n')}`,
+    },
+    `"no" at the check of ${step.title}; its command did not run`,
+  );
 }
 
 /** Items that have so far only stopped a set have made no claim that could be judged. */

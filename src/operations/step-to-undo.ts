@@ -1,11 +1,11 @@
-import { hasWayBack } from '../../changes/index.ts';
-import { doneChanges, type RunState } from '../../journal/fold.ts';
-import { titleOfStep } from '../../journal/step-title.ts';
-import type { Change } from '../../model/change.ts';
-import { DrctlError } from '../../model/errors.ts';
-import { drctlCommand } from '../../model/quote.ts';
-import { shortRun } from '../../model/short-run.ts';
-import type { RunRequest } from './drive.ts';
+import { hasWayBack } from '../changes/index.ts';
+import { doneChanges, type RunState } from '../journal/fold.ts';
+import { titleOfStep } from '../journal/step-title.ts';
+import type { Change } from '../model/change.ts';
+import { DrctlError } from '../model/errors.ts';
+import { drctlCommand } from '../model/quote.ts';
+import { shortRun } from '../model/short-run.ts';
+import type { RunRequest } from '../engine/runs/drive.ts';
 
 /** The id of the step that a person means by an id or a title. Throws `WhichStep` (no name) or `UnknownStep`, with a command for each step that can be undone. */
 export function stepToUndo(
