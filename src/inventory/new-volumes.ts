@@ -123,7 +123,9 @@ function pickedProblem(
   const said = claim.dumpedOn;
   if (claim.chosen !== undefined || said === pv.name) return undefined;
   const isNew = live && !live.terminating && isMadeAfter(live.createdAt, impactAt);
-  const picker = isNew && pickerOf(live, { pv, cloud }, impactAt);
+  // a claim that still waits has been given nothing: the volume names the earlier claim of its name
+  const isGiven = live?.volumeName === pv.name || live?.uid === pv.claim?.uid;
+  const picker = isNew && isGiven && pickerOf(live, { pv, cloud }, impactAt);
   if (!picker) return undefined;
   const name = `${claim.namespace}/${claim.name}`;
   const text = `claim ${name} was made after the incident start, and ${picker} gave it ${pv.name}, a volume that was free`;

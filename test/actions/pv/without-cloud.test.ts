@@ -269,3 +269,9 @@ it('pv/retain says that it finds no volume, also where a snapshot of EBS is left
   const planned = await planIn(pvRetain, { namespace: 'shop' }, { objects: [content], noCloud: true });
   expect(planned).toMatchObject({ effect: 'blocked', because: expect.stringContaining('matches no PersistentVolume') });
 });
+
+it('a claim that still waits gets its Released volume back, which Kubernetes had once picked for it', async () => {
+  const waiting = claimObject({ phase: 'Pending', volumeName: undefined });
+  const planned = await plan([rbd({ boundByController: true }), waiting]);
+  expect(changesIn(planned).map(({ object }) => object.name)).toContain('pv-0');
+});
