@@ -30,6 +30,8 @@ export interface Leftover {
   readonly off?: string;
   /** It is off, and the cluster does not tell that drctl did it. */
   readonly isUnmarked?: true;
+  /** As in `Remnant`. */
+  readonly isUnseen?: true;
 }
 
 /** From the Changes that were performed, and may have been; in the order in which they were. */

@@ -1,4 +1,5 @@
 import { doneChanges, type RunState } from '../journal/fold.ts';
+import { counted } from '../model/counted.ts';
 import { labelOf } from '../model/object-ref.ts';
 import { type Finding, isProven } from '../model/proof.ts';
 import { shortRun } from '../model/short-run.ts';
@@ -13,14 +14,18 @@ export function lostIn(state: Pick<RunState, 'outcome' | 'steps' | 'exceptions' 
   const lost = [...findings.flatMap((one) => one.exchanged ?? []), ...old, ...unforeseenIn(state)].map(
     (one) => `${one}.`,
   );
-  const kept = leftoversOf(state).filter(({ kind }) => kind === 'volume').length;
+  const volumes = leftoversOf(state).filter(({ kind }) => kind === 'volume');
+  const kept = volumes.filter(({ isUnseen }) => !isUnseen).length;
   const { run = '', setAside = 0 } = state.opened?.after ?? {};
   const aside = [
     ...(setAside === 0 ? [] : [asideText(`Run ${shortRun(run)}`, setAside)]),
     ...(kept === 0 ? [] : [asideText('This run', kept)]),
   ];
-  if (aside.length === 0) return lost;
-  return [...lost, `What was written to new volumes is not copied back. ${aside.join(' ')}`];
+  return [
+    ...lost,
+    ...(aside.length === 0 ? [] : [`What was written to new volumes is not copied back. ${aside.join(' ')}`]),
+    ...(volumes.length === kept ? [] : [unseenText(volumes.length - kept)]),
+  ];
 }
 
 /** A person has agreed to such a Change. The last look sees that a claim is there, but not what a program writes into it. */
@@ -37,6 +42,10 @@ function unforeseenIn({ steps }: Pick<RunState, 'steps'>): string[] {
 /** What stands under "Lost" where `lostIn` has nothing. A finding that a person has accepted may be a loss all the same. */
 export function withoutKnownLoss(findings: readonly Finding[]): string {
   return isProven(findings) ? 'Nothing that drctl knows of.' : 'Not known. The proof has points that are not ok.';
+}
+
+function unseenText(count: number): string {
+  return `This run has set ${counted(count, 'PersistentVolume')} aside, and has not seen a disk there. If there is one, its data is not copied back.`;
 }
 
 function asideText(who: string, count: number): string {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { deleteObject } from '../../src/changes/index.ts';
 import { foldRun } from '../../src/journal/fold.ts';
 import type { Consequence } from '../../src/model/change.ts';
 import { lostIn } from '../../src/report/lost.ts';
@@ -21,4 +22,21 @@ it.each<[Consequence['data'], string[]]>([
   });
   const { lines } = new Story().at(0, opened(), stepBegan('apply'), sent('apply', order), came('apply', order));
   expect(lostIn({ ...foldRun(lines), proof: { at: '', findings: [] } })).toEqual(lost);
+});
+
+it.each([
+  [{ handle: 'vol-0' }, 'This run has set 1 of them aside, and kept it'],
+  [{}, 'This run has set 1 PersistentVolume aside, and has not seen a disk there'],
+])('a volume is called kept only where its disk was seen: %j', (seen, text) => {
+  const object = {
+    endpoint: 'cluster',
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    namespace: 'shop',
+    name: 'data',
+    uid: 'u',
+  } as const;
+  const gone = deleteObject({ object, proof: { volume: 'pv-0', uid: 'p', policy: 'Retain', ...seen } });
+  const { lines } = new Story().at(0, opened(), stepBegan('rebind'), sent('rebind', gone), came('rebind', gone));
+  expect(lostIn({ ...foldRun(lines), proof: { at: '', findings: [] } })).toEqual([expect.stringContaining(text)]);
 });

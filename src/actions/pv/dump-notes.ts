@@ -27,7 +27,7 @@ export function otherPolicyText(dumps: readonly (KubeObject | undefined)[]): str
   });
   if (!first) return undefined;
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more volume')})`;
-  return `the next apply of the manifest of ${first.name}${others} sets policy ${first.policy}, until you write persistentVolumeReclaimPolicy: Retain there`;
+  return `the next apply of the manifest of ${first.name}${others} sets policy ${first.policy}, unless you have written persistentVolumeReclaimPolicy: Retain there`;
 }
 
 /** The manifests of those volumes that drctl has made. pv/retain tells of the ones that somebody else has applied. */

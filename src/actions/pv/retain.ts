@@ -321,7 +321,7 @@ function writtenBackText(volumes: readonly PvFacts[]): string | undefined {
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${counted(found.length - 1, 'more volume')}`;
   const may = first.policy === undefined ? 'may set' : 'sets';
-  return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again, ${first.policy === undefined ? 'unless its manifest has persistentVolumeReclaimPolicy: Retain' : 'until you write persistentVolumeReclaimPolicy: Retain into its manifest'}`;
+  return `${first.by.replace(/^kubectl .*/, '"$&"')} ${may} the policy of ${first.name}${more} back to ${first.policy ?? 'Delete'} when it is applied again, ${first.policy === undefined ? 'unless its manifest has persistentVolumeReclaimPolicy: Retain' : 'unless you have written persistentVolumeReclaimPolicy: Retain into its manifest'}`;
 }
 
 /** Somebody may delete the claim of a second PersistentVolume, and not know that another claim uses the same disk. */
