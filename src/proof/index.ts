@@ -39,6 +39,7 @@ import { overwrittenFindings } from './overwritten.ts';
 import { patroniFindings } from './patroni.ts';
 import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
+import { unmountedFindings } from './unmounted.ts';
 import { underWayFindings } from './under-way.ts';
 import { snapshotFindings } from './volume-snapshots.ts';
 import { beforeIn, crossedFindings, shrunkFindings, vanishedFindings } from './volumes-before.ts';
@@ -249,7 +250,11 @@ async function claimsIn(
   ]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
-  const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
+  const stuck = [
+    ...splitFindings(namespace, pods, volumes, cloud),
+    ...unattachedFindings(pods, place, cloud),
+    ...unmountedFindings(pods, place, cloud, since),
+  ];
   const ofPods = onlyData ? [] : [...stuck, ...idleMemberFindings(said.operated, place, pods, from)];
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];

@@ -125,3 +125,16 @@ it.each([
   const chosen = { chosen: ['shop/data-db-0'], choices: { 'shop/data-db-0': 'vol-0' } };
   expect(wrongIn(await look({ ...WELL, volumes }, [], chosen))).toEqual([]);
 });
+
+it.each([
+  ['was made again', AFTER, 'i-0a', 1],
+  ['is the old one', BEFORE, 'i-0a', 0],
+  ['was made again, and whose disk is not attached yet', AFTER, 'i-0b', 0],
+])('a pod does not start on a PersistentVolume that %s', async (_, creationTimestamp, instance, count) => {
+  const ready = readyPod('db-0');
+  const pod = { ...ready, spec: { ...(ready['spec'] as object), nodeName: 'node-a' }, status: { phase: 'Pending' } };
+  const volume = pvObject({ claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
+  const objects = [claim, { ...volume, metadata: { ...volume.metadata, creationTimestamp } }, pod, nodeObject()];
+  const found = wrongIn(await look({ objects, volumes: [disk('vol-0', heldBy(instance))] }));
+  expect(found.filter((one) => one.includes('was made again, for ext4'))).toHaveLength(count);
+});

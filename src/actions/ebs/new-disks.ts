@@ -7,7 +7,7 @@ import type { Planned, Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
-import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG } from '../../model/owner-tags.ts';
+import { DRIVER_MAY_USE, OWNER_TAGS, STEP_TAG, USED_AS_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { isOwnCopy } from './own-copies.ts';
 
@@ -20,11 +20,13 @@ export interface Found {
 export function newDiskFor(found: Found, zone: string, situation: Situation): Item {
   const { claim, snapshot } = found;
   const { namespace, name } = claim;
+  const usedAs = snapshot.tags[USED_AS_TAG];
   const tags = {
     [OWNER_TAGS.namespace]: namespace,
     [OWNER_TAGS.name]: name,
     [STEP_TAG]: situation.address,
     ...sourceTagOf(snapshot),
+    ...(usedAs !== undefined && { [USED_AS_TAG]: usedAs }),
     ...DRIVER_MAY_USE,
   };
   const size = grownSizeOf(found);

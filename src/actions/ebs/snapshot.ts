@@ -14,7 +14,16 @@ import type { Change, Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import { counted } from '../../model/counted.ts';
 import { DURATION_PATTERN, formatDuration, parseDuration } from '../../model/duration.ts';
-import { CLUSTER_TAG, LAST_CLAIM_TAG, MOVED_TAGS, OWNER_TAGS, STEP_TAG, BOUND_TAG } from '../../model/owner-tags.ts';
+import {
+  CLUSTER_TAG,
+  LAST_CLAIM_TAG,
+  MOVED_TAGS,
+  OWNER_TAGS,
+  RAW,
+  STEP_TAG,
+  BOUND_TAG,
+  USED_AS_TAG,
+} from '../../model/owner-tags.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
@@ -266,6 +275,7 @@ function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, s
   const [cluster, ...others] = volume.clusters;
   // the disk was moved by hand, or its claim is on a wrong disk: only a person can tell
   const isDoubted = bound !== undefined && bound !== tagged;
+  const usedAs = pv ? (pv.volumeMode === 'Block' ? RAW : pv.fsType) : volume.tags[USED_AS_TAG];
   return {
     ...(isDoubted && { [BOUND_TAG]: bound }),
     // the note may be out of date, so it stays a note: a snapshot with the tags of a claim is restored for it
@@ -273,6 +283,7 @@ function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, s
     ...(claim && claimTags(volume, claim, isDoubted)),
     ...(cluster !== undefined && others.length === 0 && { [CLUSTER_TAG]: cluster }),
     ...(cluster === undefined && sourceTagOf(volume)),
+    ...(usedAs !== undefined && { [USED_AS_TAG]: usedAs }),
     [DISK_MADE_TAG]: volume.createTime,
   };
 }

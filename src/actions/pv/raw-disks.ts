@@ -1,12 +1,13 @@
 import { textAt } from '../../inventory/fields.ts';
 import { CONTENT, csiObjects } from '../../inventory/volume-snapshots.ts';
+import { RAW, USED_AS_TAG } from '../../model/owner-tags.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 
 /**
  * The ids of those `disks` that a VolumeSnapshotContent shows to have no filesystem: the disk of which it was taken, and each one made from it
  * (kubernetes.io, Volume Snapshots, `sourceVolumeMode`). Mounted as a filesystem, they would be formatted (fact 9). The contents are those of
- * the manifests, and of the cluster where they may be listed.
+ * the manifests, and of the cluster where they may be listed. A disk from drctl's own snapshot says so by a tag.
  */
 export async function rawDisksAmong(
   disks: readonly CloudVolume[],
@@ -21,5 +22,9 @@ export async function rawDisksAmong(
       ...['snapshotHandle', 'volumeHandle'].map((field) => textAt(one, 'spec', 'source', field)),
     ]);
   const raw = new Set(handles);
-  return new Set(disks.flatMap(({ id, snapshotId = '' }) => (raw.has(id) || raw.has(snapshotId) ? id : [])));
+  return new Set(
+    disks.flatMap(({ id, snapshotId = '', tags }) =>
+      raw.has(id) || raw.has(snapshotId) || tags[USED_AS_TAG] === RAW ? id : [],
+    ),
+  );
 }

@@ -16,7 +16,7 @@ export interface Found {
 export function evidenceOf(found: readonly Found[]): Evidence {
   return {
     title: 'Disks without a PersistentVolume. Nothing tells when they were last used',
-    columns: ['claim', 'volume', 'size', 'used as', 'made', 'cluster', 'known by'],
+    columns: ['claim', 'volume', 'size', 'will use as', 'made', 'cluster', 'known by'],
     rows: found.map(({ match, made, bare: { disk, dump } }) => [
       match.claim.name,
       disk?.id ?? (dump && pvFactsOf(dump).handle) ?? '?',

@@ -3,6 +3,7 @@ import { type ClassFacts, classOf } from '../../inventory/storage-class.ts';
 import { textsAt } from '../../inventory/fields.ts';
 import { pvFactsOf, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
+import { USED_AS_TAG } from '../../model/owner-tags.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -48,6 +49,8 @@ export function volumeForDisk(
   const volumeMode = was?.volumeMode ?? claim.volumeMode ?? 'Filesystem';
   const mountOptions = was ? textsAt(earlier, 'spec', 'mountOptions') : named.mountOptions;
   const partition = was?.partition;
+  // only a volume on this very disk knows it better than the snapshot did
+  const noted = known?.handle === disk.id ? undefined : disk.tags[USED_AS_TAG];
   const zone = { key: ZONE_KEY, operator: 'In', values: [disk.zone] };
   return {
     apiVersion: 'v1',
@@ -66,7 +69,7 @@ export function volumeForDisk(
         volumeHandle: disk.id,
         // a copy of a disk has its partitions
         ...(partition ? { volumeAttributes: { partition: String(partition) } } : {}),
-        ...(volumeMode === 'Filesystem' && { fsType: was?.fsType ?? named.fsType ?? 'ext4' }),
+        ...(volumeMode === 'Filesystem' && { fsType: noted ?? was?.fsType ?? named.fsType ?? 'ext4' }),
       },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [zone] }] } },
     },

@@ -14,7 +14,7 @@ async function planFor(request: string) {
     {
       objects: [nodeObject()],
       files: [{ path: '/runbooks/m/claim.yaml', text: JSON.stringify(claim) }],
-      snapshots: [{ ...snapshot, tags, sizeGiB: 10 }],
+      snapshots: [{ ...snapshot, tags: { ...tags, 'drctl/used-as': 'xfs' }, sizeGiB: 10 }],
     },
     { impactAt: '2026-11-20T10:00:00Z' },
   );
@@ -40,4 +40,8 @@ it.each([
 it('asks with another token for another size', async () => {
   const plans = await Promise.all(['10Gi', '20Gi', '30Gi'].map(planFor));
   expect(new Set(plans.flatMap(changesIn).map(({ body }) => body['token'])).size).toBe(3);
+});
+
+it('the disk gets the note of how its snapshot was used', async () => {
+  expect(changesIn(await planFor('1Gi'))).toMatchObject([{ body: { tags: { 'drctl/used-as': 'xfs' } } }]);
 });

@@ -111,3 +111,11 @@ it.each([
   const still = { objects: [pvObject({ claim, phase: 'Bound' })], volumes: [ec2Volume('vol-0', { tags })] };
   expect(changesIn(await planIn(ebsSnapshot, shop, still))[0]?.after).toMatchObject({ tags: expected });
 });
+
+it.each([
+  ['Filesystem', 'ext4'],
+  ['Block', 'block'],
+])('a snapshot of a volume with mode %s notes how it was used', async (volumeMode, usedAs) => {
+  const planned = await planIn(ebsSnapshot, shop, { ...base, objects: [pvObject({ volumeMode })] });
+  expect(changesIn(planned)).toMatchObject([{ after: { tags: { 'drctl/used-as': usedAs } } }]);
+});

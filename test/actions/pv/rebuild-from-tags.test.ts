@@ -106,3 +106,11 @@ it.each<[string, JsonObject, string]>([
   const [made] = changesIn(await planIn(pvRebuild, { namespace: 'shop', manifests: 'm' }, still, { choices }));
   expect(made?.after).toMatchObject({ spec: { volumeMode } });
 });
+
+it.each([
+  ['xfs', { volumeMode: 'Filesystem', csi: { fsType: 'xfs' } }],
+  ['block', { volumeMode: 'Block' }],
+])('the note that a disk was used as %s goes before its claim and its class', async (usedAs, spec) => {
+  const planned = await planWith(CLAIM, USUAL, { 'drctl/used-as': usedAs });
+  expect(changesIn(planned)).toMatchObject([{ after: { spec } }]);
+});
