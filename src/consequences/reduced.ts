@@ -1,3 +1,4 @@
+import { deployerOf, isWrittenByArgoCd } from '../inventory/deployed.ts';
 import { fieldOf, textAt } from '../inventory/fields.ts';
 import { MIGRATED } from '../inventory/same-disk.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -27,7 +28,9 @@ export function reducedOf(object: KubeObject): KubeObject {
     return value === undefined ? [] : [[field, value] as const];
   });
   const folder = FOLDERS.filter((source) => fieldOf(object, 'spec', source) !== undefined);
-  const managedFields = object.kind === 'PersistentVolume' ? undefined : fieldOf(object, 'metadata', 'managedFields');
+  // the writers may be all that tells of a deployer
+  const isDeployed = isWrittenByArgoCd(object) || deployerOf(object) !== undefined;
+  const managedFields = isDeployed ? fieldOf(object, 'metadata', 'managedFields') : undefined;
   const phase = textAt(object, 'status', 'phase');
   return {
     apiVersion: object.apiVersion,
@@ -40,7 +43,7 @@ export function reducedOf(object: KubeObject): KubeObject {
       ...(annotations && { annotations }),
       ...(ownerReferences && { ownerReferences }),
       ...(managedFields !== undefined && { managedFields }),
-      ...(deletionTimestamp !== undefined && { deletionTimestamp }),
+      ...(deletionTimestamp !== undefined && { deletionTimestamp, finalizers: object.metadata.finalizers ?? [] }),
       ...(creationTimestamp !== undefined && { creationTimestamp }),
     },
     spec: {

@@ -1,6 +1,5 @@
 import type { BegunChange, ChangeResult, CheckResult, JournalLine, StepEnd } from '../model/journal.ts';
 import type { Json } from '../model/json.ts';
-import type { RecoveredPlace } from '../model/proof.ts';
 import { redact } from '../model/redact.ts';
 
 /** What the journal says of one step. */
@@ -16,7 +15,6 @@ export interface StepState {
   readonly mind?: string;
   readonly lost?: string;
   readonly output?: Json;
-  readonly recovered?: readonly RecoveredPlace[];
   readonly finishedAt?: string;
   /** The line of the journal that says so. */
   readonly endedSeq?: number;
@@ -70,7 +68,6 @@ export function stepAfter(before: StepState, line: JournalLine): StepState {
         ...(event.mind !== undefined && { mind: event.mind }),
         ...(event.lost !== undefined && { lost: event.lost }),
         ...(event.output !== undefined && { output: event.output }),
-        ...(event.recovered && { recovered: [...(before.recovered ?? []), ...event.recovered] }),
       };
     }
     case 'step.noticed': {

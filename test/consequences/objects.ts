@@ -1,6 +1,7 @@
 import { ClusterView } from '../../src/consequences/cluster-view.ts';
 import { consequencesIn } from '../../src/consequences/foresee.ts';
 import { CONSEQUENCE_RULES } from '../../src/consequences/index.ts';
+import { reducedOf } from '../../src/consequences/reduced.ts';
 import type { Change } from '../../src/model/change.ts';
 import type { Json, JsonObject } from '../../src/model/json.ts';
 import { labelOf } from '../../src/model/object-ref.ts';
@@ -85,7 +86,9 @@ export function applying(object: KubeObject, isNew = false): Change {
 export function follows(objects: readonly KubeObject[], ...changes: readonly Change[]): string[][] {
   const concerned = changes.filter((change) => CONSEQUENCE_RULES.some((rule) => rule.concerns(change)));
   // what no rule is concerned with is never looked at
-  const things = concerned.length === 0 ? [] : objects.map((object) => ({ endpoint: 'cluster' as const, object }));
+  const seen = concerned.length === 0 ? [] : objects;
+  // as in a run: a rule must not rest on a field that the look drops
+  const things = seen.map((object) => ({ endpoint: 'cluster' as const, object: reducedOf(object) }));
   const found = consequencesIn(new ClusterView({ now: NOW, things }), changes, CONSEQUENCE_RULES);
   return found.map((all) =>
     all.map(({ effect, object, data, may }) => {

@@ -216,3 +216,21 @@ test.each([
   ];
   expect(after([velero, ...stored], patching(velero, { spec: { syncPolicy: prune } }))).toEqual(expected);
 });
+
+test.each([
+  ['argocd-controller', ['PersistentVolume kept: unknown, maybe']],
+  ['Terraform', ['PersistentVolume kept: unknown, maybe']],
+  ['kube-controller-manager', []],
+])('a parent makes a child again, beside a kept volume that has only a label and the writer %s', (manager, found) => {
+  const plain = make('v1 PersistentVolume kept', {
+    labels: { 'app.kubernetes.io/instance': 'storage' },
+    spec: { persistentVolumeReclaimPolicy: 'Retain' },
+    status: { phase: 'Released' },
+  });
+  const pv = { ...plain, metadata: { ...plain.metadata, managedFields: [{ manager }] } };
+  const child = { group: 'argoproj.io', kind: 'Application', namespace: 'argocd', name: 'storage' };
+  const resources = [{ ...child, version: 'v1alpha1', status: 'OutOfSync' }];
+  const root = application({ spec: { destination: { namespace: 'argocd' }, syncPolicy: {} }, resources, sync: 'OutOfSync' }); // prettier-ignore
+  const all = after([root, pv], patching(root, { spec: { syncPolicy: prune } }));
+  expect(all.filter((one) => one.startsWith('PersistentVolume '))).toEqual(found);
+});

@@ -219,6 +219,14 @@ describe('a list', () => {
     expect(writers).toEqual([[{ manager: 'Terraform' }], [{ manager: 'Terraform' }], undefined]);
   });
 
+  test('of any other kind, only Argo CD is kept as a writer', async () => {
+    const managedFields = ['kubectl', 'argocd-controller'].map((manager) => ({ manager, fieldsV1: {} }));
+    const list = { kind: 'NamespaceList', metadata: {}, items: [{ metadata: { name: 'a', managedFields } }] };
+    await using at = await getting((_, response) => reply(response, 200, list));
+    const writers = await at.kube.facts('v1', 'Namespace', {}, ({ metadata }) => metadata['managedFields']);
+    expect(writers).toEqual([[{ manager: 'argocd-controller' }]]);
+  });
+
   test('fact 32: starts over when its token expires, and never mixes two states', async () => {
     let expired = false;
     await using at = await getting((seen, response) => {

@@ -4,7 +4,6 @@ import type { PlannedStep } from '../../model/plan.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { actionOf, lookAt } from '../planning/look.ts';
-import { recoveredBy } from '../planning/recovered.ts';
 
 /** What a person must know of a step that is done. */
 export type StepNotes = Pick<PlannedStep, 'mind' | 'lost'>;
@@ -17,8 +16,6 @@ export async function endStep(
   notes: StepNotes = {},
 ): Promise<void> {
   const output = end === 'done' || end === 'satisfied' ? await outputOf(instance, context) : undefined;
-  const hasRun = end !== 'skipped' && context.recorder.state.steps[instance.id]?.when === true;
-  const recovered = hasRun ? recoveredBy([instance], context.environment(), context.planning)?.places : undefined;
   const open = context.recorder.state.openQuestions.find(({ question }) => question.step === instance.id);
   await context.recorder.record({
     type: 'step.ended',
@@ -27,7 +24,6 @@ export async function endStep(
     because,
     ...notes,
     ...(output !== undefined && { output }),
-    ...(recovered && { recovered }),
   });
   context.host.tell({
     code: 'step.ended',

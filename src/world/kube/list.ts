@@ -79,17 +79,14 @@ function* itemsOf(list: JsonObject, { apiVersion, kind }: KubeResource, what: st
 }
 
 /**
- * The names of the writers that matter. Only they tell that Terraform will write the policy of a volume back, and that the instance label of a
- * claim or a set is that of Argo CD and not of Helm. They also name a program that applies an Application again and again.
+ * The names of the writers that matter. Only they tell that Terraform will write the policy of a volume back, and that the instance label of an
+ * object is that of Argo CD and not of Helm. They also name a program that applies an Application again and again.
  */
 function writersOf(kind: string, managedFields: Json | undefined): JsonObject[] {
   const all = (Array.isArray(managedFields) ? managedFields : []).filter(isJsonObject);
-  const holdsData = kind === 'PersistentVolumeClaim' || kind === 'StatefulSet';
   return all
     .filter(({ manager, operation }) =>
-      kind === 'Application'
-        ? operation === 'Apply'
-        : kind === 'PersistentVolume' || (holdsData && manager === 'argocd-controller'),
+      kind === 'Application' ? operation === 'Apply' : kind === 'PersistentVolume' || manager === 'argocd-controller',
     )
     .map(({ manager = '' }) => ({ manager }));
 }
