@@ -90,15 +90,16 @@ export type JournalEvent =
       /** Data that is not there any more, although the step is done. */
       readonly lost?: string;
       readonly output?: Json;
-      /** What it was to bring back. The last look checks that, also after the step was edited or taken out. */
-      readonly recovered?: readonly RecoveredPlace[];
     }
   /** What somebody else did beside a step that still holds. With `isLost: true`, it replaces what the step has told as lost; `false` takes that back. */
   | { readonly type: 'step.noticed'; readonly step: string; readonly because: string; readonly isLost?: boolean }
   | { readonly type: 'step.regressed'; readonly step: string; readonly because: string };
 
 /** What a run goes by, as digests of texts in the store. An answer that accepts a changed one has it as its `data`. */
-export type Definition = Pick<RunOpened, 'drctl' | 'runbook' | 'stepDigests' | 'stepTitles' | 'manifests'>;
+export type Definition = Pick<
+  RunOpened,
+  'drctl' | 'runbook' | 'stepDigests' | 'stepTitles' | 'manifests' | 'recovered'
+>;
 
 export interface RunOpened extends Told {
   readonly type: 'run.opened';
@@ -121,6 +122,8 @@ export interface RunOpened extends Told {
   readonly stepTitles?: Readonly<Record<string, string>>;
   readonly parameters: { readonly digest: Digest; readonly blob: Digest };
   readonly manifests: Readonly<Record<string, Digest>>;
+  /** Only in an accepted edit: what steps had begun to bring back before they were edited or taken out. The last look checks that too. */
+  readonly recovered?: readonly RecoveredPlace[];
   /** A blob with the volumes as they were then, for the last look. */
   readonly volumes?: Digest;
   readonly target: {

@@ -1,7 +1,6 @@
 import { actionOf } from '../engine/planning/look.ts';
 import { hasEnded, type RunState } from '../journal/fold.ts';
 import { baseOf } from '../engine/planning/environment.ts';
-import { digestOf } from '../model/digest.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { JsonObject } from '../model/json.ts';
 import type { Runbook, Step } from '../model/runbook.ts';
@@ -33,6 +32,21 @@ export function assertChoicesStay(run: string, { now }: Edit, { choices }: RunSt
   }
 }
 
+/** The parameters that the run did not begin with, and whose default is new. The run takes that default, so it needs a yes. */
+export function newParameters({ before, now }: Edit, parameters: JsonObject): string[] {
+  return [...new Set([before, now].flatMap((one) => Object.keys(one.parameters)))]
+    .filter(
+      (name) =>
+        !Object.hasOwn(parameters, name) &&
+        text(before.parameters[name]?.default) !== text(now.parameters[name]?.default),
+    )
+    .map((name) => `parameter ${name}: is ${text(now.parameters[name]?.default)} now`);
+}
+
+function text(value: unknown): string {
+  return JSON.stringify(value ?? null);
+}
+
 /** One sentence for each edit that this run does not follow, because what it concerns is settled. */
 export function lateEdits(
   { before, now }: Edit,
@@ -40,10 +54,9 @@ export function lateEdits(
   parameters: JsonObject,
   { actions }: Pick<Toolbox, 'actions'>,
 ): string[] {
-  const text = (value: unknown): string => JSON.stringify(value ?? null);
   const defaults = Object.entries(now.parameters).flatMap(([name, { default: value }]) => {
     const [old, own] = [text(before.parameters[name]?.default), text(parameters[name])];
-    const isLeft = old !== text(value) && own === old;
+    const isLeft = Object.hasOwn(parameters, name) && old !== text(value) && own === old;
     return isLeft ? `parameter ${name} stays ${own}: a new default does not change a run that has begun` : [];
   });
   const steps = Object.values(state.steps).flatMap((done) => {
@@ -51,12 +64,12 @@ export function lateEdits(
     if (!old || !step || before.stepDigests[step.id] === now.stepDigests[step.id]) return [];
     const answer = state.choices[done.id];
     const meaning = (one: Step) => one.gate?.choose?.answers[answer ?? ''];
-    if (meaning(old) !== meaning(step))
+    if (hasEnded(done) && meaning(old) !== meaning(step))
       return `step ${step.id} is not asked again: "${answer ?? ''}" stays chosen, and it meant "${meaning(old) ?? ''}"`;
     if (!done.when) return `step ${step.id} stays out of this run: its condition did not hold at its turn`;
     if (old.when !== step.when) return `step ${step.id} has begun, so its new condition does not count`;
     if (done.keys && old.forEach !== step.forEach) return `step ${step.id} has begun, so it keeps its keys`;
-    if (!hasEnded(done) || digestOf(old.with) + old.uses === digestOf(step.with) + step.uses) return [];
+    if (!hasEnded(done)) return [];
     const isFinal = actionOf(actions, step.uses).kind === 'once' || (done.end !== 'done' && done.end !== 'satisfied');
     return isFinal ? `step ${step.id} has ended, and does not run again` : [];
   });

@@ -1,5 +1,7 @@
 import { basename } from 'node:path';
 import type { RunOpened } from '../model/journal.ts';
+import type { JsonObject } from '../model/json.ts';
+import type { Runbook } from '../model/runbook.ts';
 import type { RunStore } from '../ports/run-store.ts';
 import { type LoadedRunbook, parseText } from './load-runbook.ts';
 import type { Toolbox } from './toolbox.ts';
@@ -22,4 +24,20 @@ export async function pinnedRunbook(
     texts.has(path) ? path : [...texts.keys()].find((one) => one.endsWith(`/runbooks/${basename(path)}`));
   const shipped = new Map([...tools.shipped].map(([name, path]) => [name, then(path) ?? path]));
   return parseText(file, text, { actions: tools.actions, shipped, read: (path) => texts.get(path) });
+}
+
+/** The values that the run began with. */
+export async function pinnedParameters(
+  { parameters }: RunOpened,
+  { blobs }: Pick<RunStore, 'blobs'>,
+): Promise<JsonObject> {
+  return JSON.parse(await blobs.get(parameters.blob)) as JsonObject;
+}
+
+/** A parameter that an edit has added takes its default. */
+export function withDefaults(values: JsonObject, { parameters }: Pick<Runbook, 'parameters'>): JsonObject {
+  const defaults = Object.entries(parameters).flatMap(([name, one]) =>
+    one.default === undefined ? [] : [[name, one.default] as const],
+  );
+  return { ...Object.fromEntries(defaults), ...values };
 }

@@ -2,7 +2,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { digestOf } from '../model/digest.ts';
 import { type Identity, stricterOf, type Target } from '../model/target.ts';
 import { DrctlError } from '../model/errors.ts';
-import type { Json, JsonObject } from '../model/json.ts';
+import type { Json } from '../model/json.ts';
 import { isJsonObject } from '../model/json.ts';
 import type { RunOpened } from '../model/journal.ts';
 import { Drain } from '../engine/drain.ts';
@@ -13,7 +13,7 @@ import { compareRunbooks, outlineOf, frameDifferences } from '../runbook/compare
 import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
 import type { GivenImpact } from './impact.ts';
-import { assertChoicesStay, lateEdits } from './late-edits.ts';
+import { assertChoicesStay, lateEdits, newParameters } from './late-edits.ts';
 import { findRun } from './runs.ts';
 import { backupReaders, driveRequestOf, openSession, type Overrides } from './session.ts';
 import { assertNotCarriedOut } from './taken-back.ts';
@@ -21,7 +21,7 @@ import type { Toolbox } from './toolbox.ts';
 import type { Runbook } from '../model/runbook.ts';
 import { shortRun } from '../model/short-run.ts';
 import { type Told, toldOf, toldSince, type ToldOfDisks } from '../model/told.ts';
-import { pinnedRunbook } from './pinned-runbook.ts';
+import { pinnedParameters, pinnedRunbook, withDefaults } from './pinned-runbook.ts';
 
 export interface ResumeCommand extends GivenImpact, ToldOfDisks {
   /** Absent: the one unfinished run on the target. */
@@ -51,12 +51,12 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   const edit = { before: pinned.runbook, now: now.runbook };
   assertChoicesStay(id, edit, state);
   if (command.backup !== undefined) assertRestores(id, now.runbook, state, tools);
-  const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
+  const parameters = await pinnedParameters(opened, store);
   const manifestsAt = command.manifestsAt !== undefined && { manifestsAt: resolve(command.manifestsAt) };
   const session = await openSession(
     {
       runbook: now.runbook,
-      parameters,
+      parameters: withDefaults(parameters, now.runbook),
       target,
       baseDir: baseDirOf(opened.options) ?? now.baseDir,
       userAgent: id,
@@ -86,11 +86,13 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
       manifests: session.manifests,
       ...manifestsAt,
       ...newlyTold(opened, session),
+      pinned: pinned.runbook,
       differences: [
         ...compareRunbooks(outlineOf(pinned.runbook), outlineOf(now.runbook)).map(
           (one) => `step ${one.step}: ${one.how}`,
         ),
         ...frameDifferences(pinned.runbook, now.runbook),
+        ...newParameters(edit, parameters),
       ],
       tooLate: lateEdits(edit, state, parameters, tools),
       ...(command.because !== undefined && { because: command.because }),

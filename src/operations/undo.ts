@@ -1,4 +1,3 @@
-import type { JsonObject } from '../model/json.ts';
 import type { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { runUndo } from '../engine/runs/undo.ts';
@@ -13,7 +12,7 @@ import { findRun } from './runs.ts';
 import { driveRequestOf } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import { toldOf } from '../model/told.ts';
-import { pinnedRunbook } from './pinned-runbook.ts';
+import { pinnedParameters, pinnedRunbook, withDefaults } from './pinned-runbook.ts';
 
 export interface UndoCommand {
   readonly run: string;
@@ -38,7 +37,7 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
   // the step may have been edited since it made its Changes, or taken out of the runbook
   const defined = definitionAt(state, doneIn(state, step)[0]?.seq ?? Infinity);
   const pinned = await pinnedRunbook(defined ?? opened, store, tools);
-  const parameters = JSON.parse(await store.blobs.get(opened.parameters.blob)) as JsonObject;
+  const parameters = withDefaults(await pinnedParameters(opened, store), pinned.runbook);
   const world = await tools.openWorld(target, { userAgent: run });
   try {
     const drive = await driveRequestOf(

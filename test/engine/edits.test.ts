@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runUndo } from '../../src/engine/runs/undo.ts';
 import type { CheckSpec, Runbook } from '../../src/model/runbook.ts';
 import type { Recovered } from '../../src/ports/prover.ts';
-import { Bench, runbookOf, type DriveOptions, type StepLike } from './world/bench.ts';
+import { Bench, boxCheck, runbookOf, type DriveOptions, type StepLike } from './world/bench.ts';
 import { answers } from './world/host.ts';
 
 const gate = { confirm: true, at: 'before' } as const;
@@ -75,6 +75,11 @@ describe('a command among the checks runs only as somebody has seen it', () => {
   it.each<[string, StepLike, StepLike]>([
     ['added', {}, { verify: [command('wipe')] }],
     ['changed', { verify: [command('look')] }, { verify: [command('wipe')] }],
+    [
+      'put in place of one with an open value',
+      { verify: [command('look', '${{ steps.a.outputs.first }}')] },
+      { verify: [command('wipe')] },
+    ],
     ['added behind a gate, which does not show it', {}, { gate, verify: [command('wipe')] }],
     ['switched on', { when: 'false', verify: [command('wipe')] }, { verify: [command('wipe')] }],
   ])('one that an edit has %s asks, and a no keeps it from running', async (_, before, after) => {
@@ -107,6 +112,46 @@ describe('after an accepted edit', () => {
       Promise.resolve(places.map(({ namespace }) => ({ state: 'bad', text: `${namespace} is empty` }) as const));
     await bench.resume({ ...edited(runbookOf({ p: { z: { gate } } }), { trouble: 'nobody' }), prover });
     expect(bench.state()).toMatchObject({ outcome: 'paused', proof: { findings: [{ text: 'boxes is empty' }] } });
+  });
+
+  it('the last look checks it too where that step was half done, but not where it had done nothing', async () => {
+    const placesAfter = async (a: StepLike) => {
+      const bench = new Bench(runbookOf({ p: { a: { uses: 'toy/bring', ...a } } }));
+      await bench.run({ script: answers({ 'a:confirm': 'nobody', trouble: 'nobody' }) });
+      await bench.resume(edited(runbookOf({ p: { z: {} } }), { moved: 'yes' }));
+      return bench.state().opened?.recovered;
+    };
+    expect(await placesAfter({ verify: [boxCheck('false')] })).toEqual([{ endpoint: 'cluster', namespace: 'boxes' }]);
+    expect(await placesAfter({ gate })).toBeUndefined();
+  });
+
+  it.each<[string, StepLike, string]>([
+    [
+      'a gate behind it with another question',
+      { gate: { confirm: true, at: 'after', message: 'Fenced?' } },
+      'a:confirm',
+    ],
+    ['a check that fails', { verify: [boxCheck('false')] }, 'a:trouble'],
+    ['an input that is blocked', { with: { boxes: { a: 'on' }, blocked: 'wall' } }, 'a:trouble'],
+  ])('a step that had ended stops at %s', async (_, after, question) => {
+    const steps = (a: StepLike) => runbookOf({ p: { a, z: { gate } } });
+    const bench = new Bench(steps({ gate: { confirm: true, at: 'after' } }));
+    bench.world.set('wall', {});
+    await bench.run({ script: answers(WAITS) });
+    await bench.resume(edited(steps(after), { 'a:confirm': 'nobody', trouble: 'nobody' }));
+    expect(bench.host.questions.at(-1)).toBe(question);
+  });
+
+  it('an undo checks the keys that the step has acted on', async () => {
+    const a = { uses: 'toy/hold', with: { boxes: { a: 'on' } } };
+    const steps = (forEach: string) => runbookOf({ p: { a: { ...a, forEach, gate }, z: { gate } } });
+    const bench = new Bench(steps('["k"]'));
+    await bench.run({ script: answers({ 'a[k]:confirm': 'nobody' }) });
+    await bench.resume(edited(steps('[]'), WAITS));
+    bench.world.set('stop', {});
+    const options = { runbook: steps('[]'), script: answers({ 'type-target': 'nobody' }) };
+    await runUndo({ ...bench.request(options), run: 'run-1', step: 'a', takeOver: false });
+    expect(bench.host.asked.at(-1)?.text).toContain('NOT SAFE');
   });
 
   it('an undo objects where the step has acted by two definitions', async () => {

@@ -11,6 +11,10 @@ interface StoredApproval extends Approved {
   readonly since: number;
 }
 
+interface ShownChecks extends Pick<StoredApproval, 'since'> {
+  readonly commands: readonly string[];
+}
+
 /**
  * What people have said yes to in this run, by step. Each approval is a blob of planned steps (the whole plan, or the one
  * step that moved) whose digest the answer names, so that a resumed run knows exactly what was on the screen. A later yes
@@ -20,7 +24,7 @@ export class Approvals {
   readonly #blobs: Blobs;
   readonly #bySteps = new Map<string, StoredApproval>();
   readonly #order = new Map<string, string[]>();
-  readonly #checks = new Map<string, readonly string[]>();
+  readonly #checks = new Map<string, ShownChecks>();
 
   constructor(blobs: Blobs) {
     this.#blobs = blobs;
@@ -42,7 +46,7 @@ export class Approvals {
       // a plan file may say anything: a step with nothing to do was shown without Changes, and approves none
       const items = step.effect === 'satisfied' ? [] : step.items;
       this.#bySteps.set(step.id, { items, envelope, since });
-      if (step.opaqueChecks) this.#checks.set(step.id, step.opaqueChecks);
+      if (step.opaqueChecks) this.#checks.set(step.id, { commands: step.opaqueChecks, since });
       const order = this.#order.get(step.id) ?? [];
       this.#order.set(step.id, [...new Set([...order, ...items.map((item) => item.key)])]);
     }
@@ -56,8 +60,8 @@ export class Approvals {
   }
 
   /** The commands among its checks that a plan has shown. Under `forEach`, also those shown while the keys were unknown. */
-  checksOf(instance: string): readonly string[] {
-    return this.#checks.get(instance) ?? this.#checks.get(baseOf(instance)) ?? [];
+  checksOf(instance: string): ShownChecks {
+    return this.#checks.get(instance) ?? this.#checks.get(baseOf(instance)) ?? { commands: [], since: 0 };
   }
 
   /** What was approved of a step, whichever of its `forEach` keys it was for. */

@@ -1,8 +1,10 @@
+import { isEditedSince } from '../../journal/edits.ts';
 import type { AnsweredQuestion, RunState } from '../../journal/fold.ts';
 import { judge } from '../../model/answering.ts';
 import type { Question, QuestionKind } from '../../model/question.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Recorder } from '../performing/recorder.ts';
+import { baseOf } from '../planning/environment.ts';
 import type { Approvals } from './approvals.ts';
 
 /** Questions about the moment: an earlier answer says nothing about the next time. */
@@ -36,17 +38,21 @@ export function standingAnswer(
 
 /**
  * Whether an earlier answer still counts (docs/runs.md, "How long an answer counts"): a step has begun to act on it, or it is
- * under thirty minutes old and from the same operator or from another terminal.
+ * under thirty minutes old and from the same operator or from another terminal. An edit of its step ends that.
  */
 export function stands(
   answered: AnsweredQuestion,
-  state: Pick<RunState, 'actedSince'>,
+  state: Pick<RunState, 'actedSince' | 'opened' | 'replaced'>,
   { clock, operator }: Who,
 ): boolean {
-  if (answered.isVoid) return false;
+  if (answered.isVoid || isOfEditedStep(answered, state)) return false;
   if (state.actedSince(answered.seq, answered.step)) return true;
   const fresh = clock.now() - Date.parse(answered.at) < FRESH;
   return fresh && (answered.answer.via === 'inbox' || answered.answer.by === operator);
+}
+
+export function isOfEditedStep({ step, seq }: AnsweredQuestion, state: Pick<RunState, 'opened' | 'replaced'>): boolean {
+  return step !== undefined && isEditedSince(state, baseOf(step), seq);
 }
 
 /** A "no" to a step that had changed. After it the earlier yes to that step does not count, until somebody says yes again. */

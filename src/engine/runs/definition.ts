@@ -1,6 +1,11 @@
-import { digestOf, digestOfText, type Digest } from '../../model/digest.ts';
+import { digestOfText, type Digest } from '../../model/digest.ts';
 import type { Definition } from '../../model/journal.ts';
 import type { Json } from '../../model/json.ts';
+import type { Runbook } from '../../model/runbook.ts';
+import { hasEnded } from '../../journal/fold.ts';
+import { expressionsOf } from '../planning/cel.ts';
+import { instancesOf } from '../planning/environment.ts';
+import { recoveredBy } from '../planning/recovered.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import type { RunRequest } from './drive.ts';
 
@@ -13,6 +18,8 @@ export interface DefinitionTexts {
 }
 
 export interface Compared extends DefinitionTexts {
+  /** The one that the run has pinned. */
+  readonly pinned: Runbook;
   /** How the runbook as it is now differs from the pinned one, by step id. */
   readonly differences: readonly string[];
   /** A sentence for each edit that this run does not follow. */
@@ -51,6 +58,24 @@ async function storedTexts(
   return digests;
 }
 
+/** The places of the steps that have brought data back, or have begun to, and that the new runbook has not as they were. */
+function recoveredBefore(
+  { pinned, runbook }: Pick<RunRequest, 'runbook'> & Pick<Compared, 'pinned'>,
+  { environment, planning, recorder: { state } }: Pick<RunContext, 'environment' | 'planning' | 'recorder'>,
+): Definition['recovered'] {
+  const [env, expressions] = [environment(), expressionsOf(pinned)];
+  const acted = pinned.phases
+    .flatMap(({ steps }) => steps)
+    .filter(({ id }) => pinned.stepDigests[id] !== runbook.stepDigests[id])
+    .map((step) => instancesOf(step, env, expressions, state.steps[step.id]?.keys))
+    .flatMap((instances) => ('waitsFor' in instances ? [] : instances))
+    .filter(({ id }) => {
+      const step = state.steps[id];
+      return step?.when === true && step.end !== 'skipped' && (hasEnded(step) || step.changes.length > 0);
+    });
+  return recoveredBy(acted, env, { ...planning, expressions }, state.opened?.recovered)?.places;
+}
+
 const MOVED =
   'No manifest is where this run found it. If you have the files under another path, answer no, and resume with --manifests DIR.\n';
 
@@ -59,12 +84,11 @@ const MOVED =
  * later resume goes back to the old one unasked.
  */
 export async function sameDefinition(
-  context: Pick<RunContext, 'asker' | 'host' | 'recorder'>,
+  context: Pick<RunContext, 'asker' | 'environment' | 'host' | 'planning' | 'recorder'>,
   request: RunRequest & Compared,
 ): Promise<boolean> {
   const { opened, replaced } = context.recorder.state;
   const differences = [...request.differences];
-  if (opened && opened.parameters.digest !== digestOf(request.parameters)) differences.push('parameters: changed');
   if (opened && opened.drctl !== request.drctl) differences.push(`drctl: was ${opened.drctl}, is ${request.drctl}`);
   for (const [path, digest] of Object.entries(opened?.manifests ?? {}))
     if (request.manifests[path] === undefined) differences.push(`manifest ${path}: removed`);
@@ -77,7 +101,8 @@ export async function sameDefinition(
   if (differences.length === 0) return true;
   const known = Object.keys(opened?.manifests ?? {});
   const isMoved = known.length > 0 && known.every((path) => request.manifests[path] === undefined);
-  const data = (await storedDefinition(request)) as unknown as Json;
+  const recovered = recoveredBefore(request, context);
+  const data = { ...(await storedDefinition(request)), ...(recovered && { recovered }) } as unknown as Json;
   return context.asker.agrees(
     {
       kind: 'definition',

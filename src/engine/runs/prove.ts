@@ -72,8 +72,7 @@ export async function recoveredIn(
     const step = state.steps[id];
     return step?.end === 'skipped' ? withSkipped : step?.when === true;
   });
-  const earlier = Object.values(state.steps).flatMap((step) => (step.end === 'skipped' ? [] : (step.recovered ?? [])));
-  const recovered = recoveredBy(ran, environment(), planning, earlier);
+  const recovered = recoveredBy(ran, environment(), planning, state.opened?.recovered);
   // an earlier name is no choice of a volume: nobody has looked at what else may have the data
   const named = Object.entries(recovered?.choices ?? {}).flatMap(([claim, to]) =>
     to.startsWith(OF_CLAIM) ? [] : claim,

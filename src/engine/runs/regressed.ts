@@ -3,6 +3,7 @@ import type { Change } from '../../model/change.ts';
 import { UNDONE } from '../../model/journal.ts';
 import { changesOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
+import { isEditedSince } from '../../journal/edits.ts';
 import { hasEnded } from '../../journal/fold.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
@@ -35,7 +36,9 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     await tellNewLoss(planned, context);
     // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     // Before any data is back, a person's choice may also give work to a step that had none, and that cannot do it.
+    const isEdited = isEditedSince(context.recorder.state, step.id, state.endedSeq ?? 0);
     const isNeeded =
+      isEdited ||
       planned.recovers === true ||
       preparesChoice(step, context) ||
       (planned.lasting === true && state.end === 'satisfied' && !isAnyBack(context));
@@ -49,8 +52,9 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     else if (!changesOf(planned).every((change) => isTakenFurther(change, instance, context)))
       found.push(await regress(instance, `${counted(changesOf(planned).length, 'change')} again${why}`, context));
     // later steps have followed a choice, so its step is not begun again
-    else if (isOnOtherData && isCheck && !step.gate?.choose && changesOf(planned).length === 0)
-      found.push(await regress(instance, CHECK_AGAIN, context));
+    else if ((isOnOtherData || isEdited) && isCheck && !step.gate?.choose && changesOf(planned).length === 0)
+      found.push(await regress(instance, isOnOtherData ? CHECK_AGAIN : 'its check again: it was edited', context));
+    else if (isEdited && (isCheck || changesOf(planned).length > 0)) await tellOfEdit(instance, context);
   }
   return found;
 }
@@ -65,6 +69,11 @@ async function regress(instance: Instance, because: string, { host, recorder }: 
   if (!isUndone) await recorder.record({ type: 'step.regressed', step, because });
   host.tell({ code: 'step.regressed', level: 'warning', step, data: { because: isUndone ? UNDONE : because } });
   return instance;
+}
+
+async function tellOfEdit({ id, step }: Instance, context: RunContext): Promise<void> {
+  const news = `NOT FOLLOWED: "${step.title}" was edited after it had ended. Later steps have built on it, so it is not done or checked again`;
+  await tellNews({ effect: 'satisfied', because: '', news: [news] }, id, context);
 }
 
 /** Nobody knows whether a command may run twice, so a person decides that. */

@@ -29,7 +29,7 @@ export function tellOfApproved(
   // an earlier step may have done a part of it
   const done = new Set(Object.values(state.steps).flatMap((step) => doneChanges(step).map(keyOf)));
   for (const step of new Set(agreed.flatMap((one) => one.step ?? []))) {
-    if (hasEnded(state.steps[step]) || refusalOf(step, context)) continue;
+    if (!titles.has(baseOf(step)) || hasEnded(state.steps[step]) || refusalOf(step, context)) continue;
     const left = approvals
       .of(step, baseOf(step))
       .items.flatMap((item) => [...item.changes])

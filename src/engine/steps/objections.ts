@@ -17,12 +17,17 @@ import type { RunContext } from './run-context.ts';
 export async function objectionsTo(
   id: string,
   undo: readonly Change[],
-  { runbook, planning, environment }: Pick<RunContext, 'runbook' | 'planning' | 'environment'>,
+  { runbook, planning, environment, recorder }: Pick<RunContext, 'runbook' | 'planning' | 'environment' | 'recorder'>,
 ): Promise<string[]> {
   const step = runbook.phases.flatMap((phase) => phase.steps).find((one) => one.id === baseOf(id));
   const opposite = step && actionOf(planning.catalogue, step.uses).undoneBy?.(step.with);
   if (!step || !opposite) return [];
-  const instances = instancesOf({ ...step, ...opposite }, environment(), planning.expressions);
+  const instances = instancesOf(
+    { ...step, ...opposite },
+    environment(),
+    planning.expressions,
+    recorder.state.steps[step.id]?.keys,
+  );
   if ('waitsFor' in instances) return [];
   const texts = instances
     .filter((one) => id === step.id || one.id === id)
@@ -41,11 +46,11 @@ export async function objectionsTo(
 export function reliedOn(
   id: string,
   laterRun: string | undefined,
-  { runbook, planning, environment }: Pick<RunContext, 'runbook' | 'planning' | 'environment'>,
+  { runbook, planning, environment, recorder }: Pick<RunContext, 'runbook' | 'planning' | 'environment' | 'recorder'>,
 ): string[] {
   const step = runbook.phases.flatMap((phase) => phase.steps).find((one) => one.id === baseOf(id));
   if (!step || laterRun === undefined) return [];
-  const instances = instancesOf(step, environment(), planning.expressions);
+  const instances = instancesOf(step, environment(), planning.expressions, recorder.state.steps[step.id]?.keys);
   if ('waitsFor' in instances || !instances.some((one) => isProtecting(one, environment(), planning))) return [];
   return [`run ${shortRun(laterRun)} began on this cluster later, and may rely on this protection`];
 }

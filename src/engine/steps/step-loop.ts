@@ -1,7 +1,6 @@
 import { changeDigestOf, type Change } from '../../model/change.ts';
 import type { Digest } from '../../model/digest.ts';
 import type { PlannedStep } from '../../model/plan.ts';
-import { isEditedSince } from '../../journal/edits.ts';
 import type { RunState } from '../../journal/fold.ts';
 import type { QuestionKind } from '../../model/question.ts';
 import type { StepNotes } from './end-step.ts';
@@ -9,6 +8,7 @@ import { watchForAnswers } from './late-answers.ts';
 import { type RunContext } from './run-context.ts';
 import { pauseAfter, Stopwatch } from '../time.ts';
 import type { Instance } from '../planning/environment.ts';
+import { isOfEditedStep } from '../questions/standing-answers.ts';
 import { Pace, type Paced } from './pace.ts';
 import { Patience } from '../time.ts';
 
@@ -46,7 +46,7 @@ export class StepLoop {
     this.watch = new Stopwatch(clock, asker);
     this.looking = new Patience(clock, asker);
     this.performing = new Patience(clock, asker);
-    this.#gated = wasGated(instance, recorder.state);
+    this.#gated = wasGated(id, recorder.state);
     this.#regressed = recorder.state.steps[id]?.regressed !== undefined;
     this.#failedBetween = recorder
       .lines()
@@ -177,13 +177,13 @@ const GATE_KINDS: ReadonlySet<QuestionKind> = new Set(['confirm', 'type-target',
  * Whether the gate of this step was passed and the step has begun to act on the answer, which then counts for the whole run
  * (docs/runs.md, "How long an answer counts"). Changes that were not approved are asked about separately. An edit of the step ends that.
  */
-function wasGated({ id, step }: Instance, state: RunState): boolean {
+function wasGated(id: string, state: RunState): boolean {
   return state.answers.some(
     (one) =>
       one.step === id &&
       GATE_KINDS.has(one.kind) &&
       (one.answer.value !== 'no' || one.kind === 'choice') &&
       state.actedSince(one.seq, id) &&
-      !isEditedSince(state, step.id, one.seq),
+      !isOfEditedStep(one, state),
   );
 }

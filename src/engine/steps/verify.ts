@@ -1,3 +1,4 @@
+import { isEditedSince } from '../../journal/edits.ts';
 import type { CheckResult } from '../../model/journal.ts';
 import type { CheckSpec } from '../../model/runbook.ts';
 import type { Change } from '../../model/change.ts';
@@ -56,11 +57,11 @@ export async function verifyStep(
 /** A command may do anything. So it runs only as somebody has seen it, whatever brought it here: an edit, an archive, an output. False: the run drains. */
 async function areCommandsApproved(instance: Instance, env: Environment, context: RunContext): Promise<boolean> {
   const { id, step } = instance;
-  const shown = context.approvals.checksOf(id);
+  const { commands: shown, since } = context.approvals.checksOf(id);
   const commands = checkCommandsOf(instance, env, context.planning.expressions).filter((one) => !shown.includes(one));
   if (commands.length === 0) return true;
   // only a value was open in the plan: a flag may answer that, as it may for a Change that is known late
-  const wasOpen = shown.some((one) => one.includes('${{'));
+  const wasOpen = shown.some((one) => one.includes('${{')) && !isEditedSince(context.recorder.state, step.id, since);
   const why = wasOpen ? 'Only now are its values known' : 'The plan that you approved did not show this';
   return context.asker.agrees(
     {

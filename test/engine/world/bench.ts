@@ -146,6 +146,7 @@ export class Bench {
       runbookText: 'text',
       manifests: options.manifests ?? {},
       ...(options.choices && { choices: options.choices, told: { choices: options.choices } }),
+      pinned: this.runbook,
       differences: options.differences ?? [],
       ...(options.because !== undefined && { because: options.because }),
     });
