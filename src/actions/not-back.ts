@@ -44,7 +44,9 @@ export async function wouldBeginEmpty(
     if (kind === 'PersistentVolumeClaim') return names.has(name) ? [] : notBack(`${namespace}/${name}`);
     const isEmpty =
       kind === 'StatefulSet' ? !hasClaim(name) : await isGoneDatabase({ kind, name, namespace }, names, kube);
-    return isEmpty ? `${label} has no claim, and would start without data` : [];
+    // nobody knows the templates of a set that is gone
+    const unless = kind === 'StatefulSet' && !sets.some((set) => set.name === name) ? ', if it keeps any' : '';
+    return isEmpty ? `${label} has no claim, and would start without data${unless}` : [];
   });
   return (await Promise.all(found)).flat();
 }

@@ -367,7 +367,16 @@ describe.skipIf(noArgoCd !== undefined)(`the real Argo CD${because(noArgoCd)}`, 
     );
     await stage.client.expect('PATCH', `${API}/shop`, { spec: { source: { path: 'shop' } } }, merge);
     await refresh('shop');
-    assertCode(await unfreeze(), 0);
+    // this set keeps no data, and drctl cannot tell that of one that is gone
+    const early = await unfreeze();
+    assertCode(early, 4);
+    expect(early.stdout).toContain(
+      'StatefulSet shop/ledger has no claim, and would start without data, if it keeps any',
+    );
+    assertCode(
+      await stage.act('argocd/unfreeze', { all: true }, '--override', 'unfinished:shop', '--because', 'no data'),
+      8,
+    );
     await soon('the StatefulSet to be made again', hasLedger);
   });
 });
