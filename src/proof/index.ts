@@ -250,12 +250,9 @@ async function claimsIn(
   ]);
   const copied = await snapshotFindings({ ...place, known, since: from }, said, kube);
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
-  const stuck = [
-    ...splitFindings(namespace, pods, volumes, cloud),
-    ...unattachedFindings(pods, place, cloud),
-    ...unmountedFindings(pods, place, cloud, since),
-  ];
-  const ofPods = onlyData ? [] : [...stuck, ...idleMemberFindings(said.operated, place, pods, from)];
+  const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
+  const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
+  const ofPods = onlyData ? [] : [...waiting, ...idleMemberFindings(said.operated, place, pods, from)];
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const overwritten = await overwrittenFindings(left, from, kube);

@@ -22,6 +22,9 @@ export const STATEFUL: ReadonlySet<string> = new Set([
   'CustomResourceDefinition',
 ]);
 
+const ONLY_MARKED =
+  'if a claim or a volume was never in Git, it has only got the mark of the Application from another object. Take that off it: the annotation argocd.argoproj.io/tracking-id, or the instance label';
+
 /** What keeps an unfreeze from going on, and in which words. */
 export interface Reason {
   readonly guard: Guard;
@@ -109,7 +112,12 @@ export function reasonsAgainst(
         overridable: true,
         found: labels,
         because: `${one.name} would prune ${labels.slice(0, 3).join(', ')}${more}`,
-        next: ['put them back into its source', lookHint(one)],
+        next: [
+          `put what ${one.name} would prune back into its source`,
+          ...(lost.some(({ kind }) => kind.startsWith('PersistentVolume')) ? [ONLY_MARKED] : []),
+          lookHint(one),
+          'an override passes only this check. The budget of the runbook must allow these deletions too',
+        ],
       }),
     );
   }

@@ -316,9 +316,19 @@ function failedSyncs(applications: readonly ApplicationFacts[]): string | undefi
   );
 }
 
+/** The command that is offered overrides all of them. So the first of each sort is named, and the others are counted. */
 function blockedBy(reasons: readonly Reason[]): Extract<Planned, { effect: 'blocked' }> {
   const next = [...new Set(reasons.flatMap((one) => [...one.next]))];
-  return { effect: 'blocked', because: reasons[0]?.because ?? '', next, guards: reasons.map(({ guard }) => guard) };
+  const named = [...Map.groupBy(reasons, ({ guard }) => guard.name).values()].flatMap(
+    ([first]) => first?.because ?? [],
+  );
+  const more = reasons.length === named.length ? '' : ` (and ${reasons.length - named.length} more like that)`;
+  return {
+    effect: 'blocked',
+    because: `${named.join('. Also: ')}${more}`,
+    next,
+    guards: reasons.map(({ guard }) => guard),
+  };
 }
 
 /** Characters of a cell, so that a row is one line of 80. */

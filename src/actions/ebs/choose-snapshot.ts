@@ -24,6 +24,8 @@ export interface Choice {
   readonly pending?: CloudSnapshot;
   /** The one volume that is left, where those were taken of another one. */
   readonly disk?: CloudVolume;
+  /** The disks of which those snapshots were taken, where they are still there. Other claims have them now. */
+  readonly taken?: readonly CloudVolume[];
   /** That disk was made since the disaster: from no snapshot, or from one that may be of an empty disk. */
   readonly mayBeEmpty?: boolean;
 }
@@ -151,6 +153,10 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
       ...strange.slice(0, 1).map((name) => `only if ${name} is the cluster that was lost: --lost-cluster ${name}`),
       ...(cluster?.lost?.length === 1 ? [] : lostClusterLine(disk, several)),
       ...twinsLine(several),
+      ...(first?.taken ?? []).map(
+        ({ id }) =>
+          `if its own disk is right, which is still there, and which another claim has now: --choose ${of}=${id}`,
+      ),
       ...several.map((one) => `if the snapshot ${dateOf(one)}${clusterNote(one)} is right: --choose ${of}=${one.id}`),
       ...(disk
         ? [

@@ -364,5 +364,10 @@ function doubtOf(
     ...rivalsOf(disk, claim, snapshots, situation, { isUnclear, mayBeEmpty, isByHand: isBoundByHand(live, situation) }),
     ...newestOfEach(strangers),
   ];
-  return several.length === 0 ? undefined : { claim, several, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
+  const taken = old.flatMap(({ cloud }) =>
+    cloud && several.some(({ volumeId }) => volumeId === cloud.id) ? cloud : [],
+  );
+  return several.length === 0
+    ? undefined
+    : { claim, several, taken, disk: disk.cloud, ...(mayBeEmpty && { mayBeEmpty }) };
 }

@@ -245,3 +245,20 @@ it.each([
     because: 'too early for Argo CD: claim lost/data-0 is not recovered yet',
   });
 });
+
+it('names each sort of reason whose override it offers, and counts the others', async () => {
+  const resources = [{ kind: 'PersistentVolume', name: 'pv-0', requiresPruning: true }];
+  const loose = pvObject({ claim: 'shop/data-0', phaseSince: '2026-11-20T11:00:00Z' });
+  const hub = new Hub(
+    app('shop', { namespace: 'shop', status: { resources } }),
+    app('web', { namespace: 'shop' }),
+    loose,
+  );
+  await hub.carryOut('freeze', ALL, of('east', {}, true));
+  expect(await hub.carryOut('unfreeze', ALL, of('east', {}, true))).toMatchObject({
+    because: expect.stringMatching(
+      /^too early for shop.* Also: shop would prune PersistentVolume pv-0 \(and 1 more/,
+    ) as string,
+    next: expect.arrayContaining([expect.stringContaining('was never in Git')]) as string[],
+  });
+});

@@ -313,3 +313,17 @@ describe('ebs/restore never takes a stranger for the newest', () => {
     expect(JSON.stringify(await planWith({ snapshots: late }))).toContain('--choose shop/data-kafka-0=snap-late');
   });
 });
+
+it('offers the disk of a snapshot that is still there, where two claims are on the disks of each other', async () => {
+  const names = input.claims;
+  const objects = names.flatMap((name, at) => [
+    pvObject({ name: `pv-${at}`, claim: `shop/${name}`, uid: name, phase: 'Bound', handle: `vol-${1 - at}` }),
+    claimObject({ name, uid: name, volumeName: `pv-${at}` }),
+  ]);
+  const planned = await planWith({
+    objects: [nodeObject(), ...objects],
+    volumes: names.map((name, at) => ec2VolumeFor(`vol-${at}`, name)),
+    snapshots: [snapshot('snap-0', 'data-kafka-0', '2026-11-20T03:00:00Z', { volumeId: 'vol-0' })],
+  });
+  expect(JSON.stringify(planned)).toMatch(/if its own disk is right[^"]*--choose shop\/data-kafka-0=vol-0/);
+});
