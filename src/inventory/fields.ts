@@ -32,11 +32,11 @@ export function textsAt(object: unknown, ...path: readonly (string | number)[]):
 }
 
 /** The entry of `status.conditions` that has this type. */
-export function conditionOf(object: unknown, type: string): unknown {
+export function statusConditionOf(object: unknown, type: string): unknown {
   return listAt(object, 'status', 'conditions').find((one) => textAt(one, 'type') === type);
 }
 
 /** Whether the object has a condition of this type, with status True. */
 export function hasCondition(object: unknown, type: string): boolean {
-  return textAt(conditionOf(object, type), 'status') === 'True';
+  return textAt(statusConditionOf(object, type), 'status') === 'True';
 }

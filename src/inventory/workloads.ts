@@ -1,7 +1,7 @@
 import { commandLine } from '../model/quote.ts';
 import { OPERATORS } from './operators/index.ts';
 import type { KubeObject } from '../ports/read-world.ts';
-import { conditionOf, listAt, numberAt, textAt } from './fields.ts';
+import { statusConditionOf, listAt, numberAt, textAt } from './fields.ts';
 import { definedOf } from './persistent-volume.ts';
 
 /** A StatefulSet, as far as its claims are concerned. */
@@ -98,7 +98,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
 }
 
 function isUnready(pod: KubeObject): boolean {
-  const ready = conditionOf(pod, 'Ready');
+  const ready = statusConditionOf(pod, 'Ready');
   return ready ? textAt(ready, 'status') !== 'True' : textAt(pod, 'status', 'phase') !== 'Running';
 }
 

@@ -1,5 +1,5 @@
 import { actionOf } from '../engine/planning/look.ts';
-import { hasEnded, type RunState } from '../journal/fold.ts';
+import { doneChanges, hasEnded, type RunState } from '../journal/fold.ts';
 import { baseOf } from '../engine/planning/environment.ts';
 import { DrctlError } from '../model/errors.ts';
 import type { JsonObject } from '../model/json.ts';
@@ -41,6 +41,21 @@ export function newParameters({ before, now }: Edit, parameters: JsonObject): st
         text(before.parameters[name]?.default) !== text(now.parameters[name]?.default),
     )
     .map((name) => `parameter ${name}: is ${text(now.parameters[name]?.default)} now`);
+}
+
+/** The steps whose command has run, and that were edited before they had ended. A person may think that the edit takes its place. */
+export function halfRunCommands(
+  { before, now }: Edit,
+  state: RunState,
+  { actions }: Pick<Toolbox, 'actions'>,
+): string[] {
+  return Object.values(state.steps).flatMap((done) => {
+    const [old, step] = [stepOf(before, done.id), stepOf(now, done.id)];
+    const isEdited = old && step && actionOf(actions, old.uses).kind === 'once' && text(old.with) !== text(step.with);
+    return isEdited && !hasEnded(done) && doneChanges(done).length > 0
+      ? `step ${done.id} has run once already. What is new in it runs too`
+      : [];
+  });
 }
 
 function text(value: unknown): string {

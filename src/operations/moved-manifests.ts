@@ -25,7 +25,10 @@ export async function movedManifests(
   return found.flat().map((file) => ({ ...file, path: join(then, relative(now, file.path)) }));
 }
 
-/** A world in which those of `paths` cannot be read of which `here` had none of the `files`. The old place may still be there, and nobody has approved it. */
+/**
+ * `files` were read at `here`. A path without any of them cannot be read in the world that this returns. Its old place may still be
+ * there, and the accepted run no longer has it.
+ */
 export function withoutOldPlace(
   world: ReadWorld,
   paths: readonly string[],

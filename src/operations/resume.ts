@@ -13,7 +13,7 @@ import { compareRunbooks, outlineOf, frameDifferences } from '../runbook/compare
 import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
 import type { GivenImpact } from './impact.ts';
-import { assertChoicesStay, lateEdits, newParameters } from './late-edits.ts';
+import { assertChoicesStay, halfRunCommands, lateEdits, newParameters } from './late-edits.ts';
 import { findRun } from './runs.ts';
 import { backupReaders, driveRequestOf, openSession, type Overrides } from './session.ts';
 import { assertNotCarriedOut } from './taken-back.ts';
@@ -93,6 +93,7 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
         ),
         ...frameDifferences(pinned.runbook, now.runbook),
         ...newParameters(edit, parameters),
+        ...halfRunCommands(edit, state, tools),
       ],
       tooLate: lateEdits(edit, state, parameters, tools),
       ...(command.because !== undefined && { because: command.because }),

@@ -2,7 +2,7 @@ import type { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { runUndo } from '../engine/runs/undo.ts';
 import { stepToUndo } from './step-to-undo.ts';
-import { doneIn } from '../engine/steps/undo-step.ts';
+import { notUndoneIn } from '../engine/steps/undo-step.ts';
 import { definitionAt } from '../journal/edits.ts';
 import { foldRun } from '../journal/fold.ts';
 import { standingAnswers, type Consent } from './consent.ts';
@@ -35,7 +35,10 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
   const target = targetOfRun(opened, tools);
   const step = stepToUndo(state, { run, kinds: tools.kinds }, command.step);
   // the step may have been edited since it made its Changes, or taken out of the runbook
-  const defined = definitionAt(state, doneIn(state, step)[0]?.seq ?? Infinity);
+  const defined = definitionAt(
+    state,
+    notUndoneIn(state, step)[0]?.seq ?? state.steps[step]?.changes.at(-1)?.seq ?? Infinity,
+  );
   const pinned = await pinnedRunbook(defined ?? opened, store, tools);
   const parameters = withDefaults(await pinnedParameters(opened, store), pinned.runbook);
   const world = await tools.openWorld(target, { userAgent: run });

@@ -5,6 +5,7 @@ import { isJsonObject } from '../model/json.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeReader } from '../ports/read-world.ts';
 import type { FromManifests } from './manifests.ts';
+import { refusedFinding } from './refused.ts';
 import { hasClaim, isMadeBy, isNamedAfter, type Pod, type Workload } from './workloads.ts';
 
 /** What is in one namespace. */
@@ -55,7 +56,8 @@ async function servicesWithoutPods(
   { namespace, workloads, pods }: Running,
   kube: KubeReader,
 ): Promise<Finding[]> {
-  const live = await unlessForbidden(kube.list('v1', 'Service', { namespace }), []);
+  const live = await unlessForbidden(kube.list('v1', 'Service', { namespace }), undefined);
+  if (!live) return [refusedFinding(`the Services of ${namespace} select its pods`, 'Services', 'services')];
   const labelled = [...workloads, ...pods];
   const services = live.flatMap(({ metadata: { name }, spec }) => {
     const selector = fieldOf(spec, 'selector');

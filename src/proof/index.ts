@@ -98,7 +98,8 @@ async function aheadIn(
   ]);
   // deployerFindings says so where those of the target's cluster may not be listed
   const here = await underWayFindings(namespace, [...(own ?? []), ...(onHub ?? [])], kube);
-  const there = onHub ? findingsAmong(onHub) : [unlistedFinding('Application', ARGO, ` on the hub for ${namespace}`)];
+  const isSeen = onHub && (own !== undefined || endpoint === 'cluster');
+  const there = isSeen ? findingsAmong(onHub) : [unlistedFinding('Application', ARGO, ` on the hub for ${namespace}`)];
   return [
     ...here.map((one) => withPlace(one, endpoint, recovered)),
     ...there.map((one) => withPlace(one, 'argocd', recovered)),

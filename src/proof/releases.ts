@@ -1,4 +1,4 @@
-import { conditionOf, fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { statusConditionOf, fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { WORKLOADS } from './workloads.ts';
@@ -16,7 +16,7 @@ export async function releaseFindings(
     async ({ apiVersion, kind, metadata: { name, namespace: home = namespace } }): Promise<Finding[]> => {
       const isServed = (await kube.resource(apiVersion, kind)) !== undefined;
       const live = isServed ? await kube.get({ apiVersion, kind, name, namespace: home }) : undefined;
-      const ready = conditionOf(live, 'Ready');
+      const ready = statusConditionOf(live, 'Ready');
       if (live && textAt(ready, 'status') === 'True') return outdated(live, namespace, kube);
       const why = live ? `is not ready: ${textAt(ready, 'message') ?? 'Flux has not installed it'}` : 'is not there';
       const look = `kubectl describe helmrelease -n ${home} ${name}`;

@@ -180,3 +180,24 @@ it.each([
   await bench.resume({ script: answers({ ...WAITS, moved: 'yes' }) });
   expect(bench.host.questions).toEqual(['a:moved', `${at}:confirm`, 'z:confirm']);
 });
+
+it('an edit of an ended step is only named, once a later step has written', async () => {
+  const steps = (a: StepLike) => runbookOf({ p: { a, b: {}, z: { gate } } });
+  const bench = new Bench(steps({}));
+  await bench.run({ script: answers(WAITS) });
+  expect(await bench.resume(edited(steps({ verify: [boxCheck('false')] })))).toMatchObject({ exit: 'exceptions' });
+  expect(JSON.stringify(bench.host.codes('warning'))).toContain('NOT FOLLOWED');
+});
+
+it('a step that was undone, edited and done again is undone without an objection', async () => {
+  const steps = (box: string) => runbookOf({ p: { a: { with: { boxes: { [box]: 'on' } } }, z: { gate } } });
+  const bench = new Bench(steps('one'));
+  for (const box of ['one', 'two']) bench.world.set(box, {});
+  const undo = (runbook: Runbook) =>
+    runUndo({ ...bench.request({ runbook }), run: 'run-1', step: 'a', takeOver: false });
+  await bench.run({ script: answers(WAITS) });
+  await undo(steps('one'));
+  await bench.resume(edited(steps('two'), { ...WAITS, moved: 'yes' }));
+  await undo(steps('two'));
+  expect(bench.host.questions).toEqual(['a:confirm']);
+});

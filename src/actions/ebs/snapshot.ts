@@ -6,6 +6,7 @@ import { isThere, snapshotsOfNamespace, type Disk, type NamespaceDisks } from '.
 import { dumpedObjects, dumpedVolumesOf, volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { SECOND } from '../../inventory/lately.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
+import { isProvisioned } from '../../inventory/new-volumes.ts';
 import { notedClaimOf } from '../../inventory/noted-disks.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -275,7 +276,9 @@ function originOf({ volume, pv }: Pick<Disk, 'volume' | 'pv'>): Record<string, s
   const [cluster, ...others] = volume.clusters;
   // the disk was moved by hand, or its claim is on a wrong disk: only a person can tell
   const isDoubted = bound !== undefined && bound !== tagged;
-  const usedAs = pv ? (pv.volumeMode === 'Block' ? RAW : pv.fsType) : volume.tags[USED_AS_TAG];
+  // a PersistentVolume that no provisioner has made for its claim may name a wrong filesystem
+  const known = pv?.volumeMode === 'Block' ? RAW : pv && isProvisioned(pv) ? pv.fsType : undefined;
+  const usedAs = known ?? volume.tags[USED_AS_TAG];
   return {
     ...(isDoubted && { [BOUND_TAG]: bound }),
     // the note may be out of date, so it stays a note: a snapshot with the tags of a claim is restored for it

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { compile } from '../../expr/compile.ts';
 import { isMissingKey } from '../../expr/expression-error.ts';
-import { conditionOf, textAt } from '../../inventory/fields.ts';
+import { statusConditionOf, textAt } from '../../inventory/fields.ts';
 import { readManifests } from '../../inventory/manifests.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
@@ -193,7 +193,7 @@ function stillThere(object: KubeObject): string {
 
 function conditionMissing(object: KubeObject, wanted: string): string | undefined {
   const [type = '', status = 'True'] = wanted.split('=');
-  const condition = conditionOf(object, type);
+  const condition = statusConditionOf(object, type);
   if (condition !== undefined && textAt(condition, 'status') === status) return undefined;
   const label = labelOfObject(object);
   if (condition === undefined) return `${label} has no condition ${type} yet`;

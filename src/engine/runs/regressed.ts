@@ -24,6 +24,8 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     const state = context.recorder.state.steps[instance.id];
     if ((state?.end !== 'done' && state?.end !== 'satisfied') || !state.when) continue;
     const { step } = instance;
+    const edit = editOf(instance, context);
+    if (edit === 'too late') await tellOfEdit(instance, context);
     if (step.until !== undefined) continue;
     const isOnOtherData = (state.endedSeq ?? 0) < dataPlacedAt(instance, context);
     if (actionOf(context.planning.catalogue, step.uses).kind === 'once' && !isToBeAskedAgain(instance, context)) {
@@ -36,7 +38,7 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     await tellNewLoss(planned, context);
     // A step that brought data back is not done if it is blocked now. Later steps would let users in.
     // Before any data is back, a person's choice may also give work to a step that had none, and that cannot do it.
-    const isEdited = isEditedSince(context.recorder.state, step.id, state.endedSeq ?? 0);
+    const isEdited = edit === 'followed';
     const isNeeded =
       isEdited ||
       planned.recovers === true ||
@@ -54,7 +56,6 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     // later steps have followed a choice, so its step is not begun again
     else if ((isOnOtherData || isEdited) && isCheck && !step.gate?.choose && changesOf(planned).length === 0)
       found.push(await regress(instance, isOnOtherData ? CHECK_AGAIN : 'its check again: it was edited', context));
-    else if (isEdited && (isCheck || changesOf(planned).length > 0)) await tellOfEdit(instance, context);
   }
   return found;
 }
@@ -71,8 +72,22 @@ async function regress(instance: Instance, because: string, { host, recorder }: 
   return instance;
 }
 
+/**
+ * Whether an edit of a step that has ended gets it checked again. Not once other steps have written since: what it waited for may be over
+ * by now, as meant. A command is named before the edit is accepted.
+ */
+function editOf(
+  { id, step }: Instance,
+  { recorder: { state }, planning }: RunContext,
+): 'followed' | 'too late' | undefined {
+  const ended = state.steps[id]?.endedSeq ?? 0;
+  if (!isEditedSince(state, step.id, ended) || actionOf(planning.catalogue, step.uses).kind === 'once')
+    return undefined;
+  return state.actedSince(ended) || step.until !== undefined || step.gate?.choose ? 'too late' : 'followed';
+}
+
 async function tellOfEdit({ id, step }: Instance, context: RunContext): Promise<void> {
-  const news = `NOT FOLLOWED: "${step.title}" was edited after it had ended. Later steps have built on it, so it is not done or checked again`;
+  const news = `NOT FOLLOWED: "${step.title}" was edited after it had ended. Its waits, checks and questions are not repeated for that`;
   await tellNews({ effect: 'satisfied', because: '', news: [news] }, id, context);
 }
 

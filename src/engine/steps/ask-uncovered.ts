@@ -137,7 +137,7 @@ function regressedText(planned: PlannedStep, because: string | undefined, back: 
   const why =
     because === UNDONE
       ? 'and then undone by drctl undo'
-      : 'and something has changed since: by a later step, a person, a program such as Argo CD, or --choose';
+      : 'and something has changed since: by a later step, a person, a program such as Argo CD, an edit, or --choose';
   const changes = changesOf(planned);
   const [first] = changes;
   const where = first ? `${changes.length > 1 ? ', the first' : ''} of ${labelOf(first.object)}` : '';

@@ -87,8 +87,14 @@ function instancesIn(state: Pick<RunState, 'steps'>, step: string): RunState['st
   return Object.values(state.steps).filter((one) => one.id === step || one.id.startsWith(`${step}[`));
 }
 
-/** The Changes of a step that were made, the oldest first. */
-export function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
+/** The Changes that a step has made since its last whole undo, the oldest first. */
+export function notUndoneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
+  const undo = state.steps[`${step}:undo`];
+  const since = undo?.end === 'done' ? (undo.endedSeq ?? 0) : 0;
+  return doneIn(state, step).filter(({ seq }) => seq > since);
+}
+
+function doneIn(state: Pick<RunState, 'steps'>, step: string): ChangeState[] {
   return instancesIn(state, step)
     .flatMap((one) => [...one.changes])
     .filter((one) => one.outcome === 'done' || one.outcome === 'settled-done')
@@ -187,7 +193,9 @@ async function isAgreed(
 
 /** The checks go by one definition of the step. They say nothing of Changes that it has made by another one. */
 function editedBetween(step: string, { recorder: { state }, runbook }: RunContext): string[] {
-  const isEdited = doneIn(state, step).some(({ seq }) => isEditedSince(state, baseOf(step), seq, runbook.stepDigests));
+  const isEdited = notUndoneIn(state, step).some(({ seq }) =>
+    isEditedSince(state, baseOf(step), seq, runbook.stepDigests),
+  );
   return isEdited ? ['the step was edited between its changes, and drctl has checked only the earlier ones'] : [];
 }
 

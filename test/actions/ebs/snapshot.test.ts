@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
+import { textAt } from '../../../src/inventory/fields.ts';
 import { ec2Snapshot, ec2Volume, pvObject } from '../../inventory/objects.ts';
 import type { Still } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, itemsOf, planIn } from '../planning.ts';
@@ -113,9 +114,10 @@ it.each([
 });
 
 it.each([
-  ['Filesystem', 'ext4'],
-  ['Block', 'block'],
-])('a snapshot of a volume with mode %s notes how it was used', async (volumeMode, usedAs) => {
-  const planned = await planIn(ebsSnapshot, shop, { ...base, objects: [pvObject({ volumeMode })] });
-  expect(changesIn(planned)).toMatchObject([{ after: { tags: { 'drctl/used-as': usedAs } } }]);
+  ['Filesystem', 'pvc-old-uid', 'ext4'],
+  ['Filesystem', 'by-hand', undefined],
+  ['Block', 'by-hand', 'block'],
+])('a snapshot of a volume with mode %s and the name %s notes its use as %s', async (volumeMode, name, usedAs) => {
+  const planned = await planIn(ebsSnapshot, shop, { ...base, objects: [pvObject({ volumeMode, name })] });
+  expect(changesIn(planned).map(({ body }) => textAt(body, 'tags', 'drctl/used-as'))).toEqual([usedAs]);
 });
