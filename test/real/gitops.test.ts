@@ -374,7 +374,14 @@ describe.skipIf(noArgoCd !== undefined)(`the real Argo CD${because(noArgoCd)}`, 
       'StatefulSet shop/ledger has no claim, and would start without data, if it keeps any',
     );
     assertCode(
-      await stage.act('argocd/unfreeze', { all: true }, '--override', 'unfinished:shop', '--because', 'no data'),
+      await stage.actAsPerson(
+        'argocd/unfreeze',
+        { all: true },
+        '--override',
+        'unfinished:shop',
+        '--because',
+        'no data',
+      ),
       8,
     );
     await soon('the StatefulSet to be made again', hasLedger);
