@@ -1,4 +1,4 @@
-import { deployerOf, isWrittenByArgoCd } from '../inventory/deployed.ts';
+import { deployerOf } from '../inventory/deployed.ts';
 import { fieldOf, textAt } from '../inventory/fields.ts';
 import { MIGRATED } from '../inventory/same-disk.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -29,8 +29,7 @@ export function reducedOf(object: KubeObject): KubeObject {
   });
   const folder = FOLDERS.filter((source) => fieldOf(object, 'spec', source) !== undefined);
   // the writers may be all that tells of a deployer
-  const isDeployed = isWrittenByArgoCd(object) || deployerOf(object) !== undefined;
-  const managedFields = isDeployed ? fieldOf(object, 'metadata', 'managedFields') : undefined;
+  const managedFields = deployerOf(object) === undefined ? undefined : fieldOf(object, 'metadata', 'managedFields');
   const phase = textAt(object, 'status', 'phase');
   return {
     apiVersion: object.apiVersion,

@@ -54,7 +54,7 @@ export function operatorWarning(operator: string, volumes: string): string {
 
 /** Argo CD and Flux write back by themselves. Helm and kubectl wait for a person. */
 export function actsByItself(deployer: string): boolean {
-  return /^(?:Application|Kustomization|HelmRelease) /.test(deployer);
+  return /^(?:(?:Application|Kustomization|HelmRelease) |Argo CD$)/.test(deployer);
 }
 
 /** Who has applied the object, by the marks that it leaves: `Application shop`. */
@@ -69,6 +69,8 @@ export function deployerOf(object: KubeObject): string | undefined {
     const name = labels[`${group}.toolkit.fluxcd.io/name`];
     if (name !== undefined) return `${kind} ${labels[`${group}.toolkit.fluxcd.io/namespace`] ?? ''}/${name}`;
   }
+  // it may track by any label (`application.instanceLabelKey`)
+  if (isWrittenByArgoCd(object)) return 'Argo CD';
   const release = annotations['meta.helm.sh/release-name'];
   return release === undefined ? managerOf(object) : `Helm release ${release}`;
 }

@@ -223,7 +223,7 @@ test.each([
   ['kube-controller-manager', []],
 ])('a parent makes a child again, beside a kept volume that has only a label and the writer %s', (manager, found) => {
   const plain = make('v1 PersistentVolume kept', {
-    labels: { 'app.kubernetes.io/instance': 'storage' },
+    labels: { 'example.com/application': 'storage' },
     spec: { persistentVolumeReclaimPolicy: 'Retain' },
     status: { phase: 'Released' },
   });
