@@ -30,7 +30,7 @@ import { otherDriverText, otherPolicyText, rebuiltAmong, unseenText } from './du
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { blockedByOwner } from './others-disks.ts';
 import { originalsOf } from './originals.ts';
-import { rawDisksAmong } from './raw-disks.ts';
+import { usesOfDisks } from './disk-uses.ts';
 import { volumeForDisk } from './volume-for-disk.ts';
 import {
   barestOf,
@@ -100,8 +100,8 @@ interface Seen {
   readonly earlier: ReadonlyMap<string, KubeObject>;
   /** By the id of a copy: the PersistentVolume of its original. */
   readonly originals: ReadonlyMap<string, KubeObject>;
-  /** Ids of disks that have no filesystem. */
-  readonly raw: ReadonlySet<string>;
+  /** As `usesOfDisks` gives them. */
+  readonly uses: ReadonlyMap<string, string>;
   /** Only where all claims were looked at, and a person has chosen for one. */
   readonly origins?: Origins;
 }
@@ -178,7 +178,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     used: only ? [] : await usedByLost(world, situation, seen.nodes),
     earlier: earlierIn([...old, ...dumped], claims, given.namespace),
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
-    raw: await rawDisksAmong(seen.cloud?.volumes ?? [], { ...scope, manifests: objects }, kube),
+    uses: await usesOfDisks(seen, { ...scope, manifests: objects }, kube, world.cloud),
     replacements: await replacementsIn(seen, { known: pvs, dumped: dumps }, world.cloud, situation.impactAt),
     copied: await copiedClaims(given.namespace, seen, world, situation),
     unowned:
@@ -361,7 +361,7 @@ function foreignDisks(
 function manifestOf(
   { claim, live }: Match,
   { disk, dump }: Bare,
-  { classes, databases, manifests, dumped, earlier, originals, raw }: Seen,
+  { classes, databases, manifests, dumped, earlier, originals, uses }: Seen,
   taken: ReadonlySet<string>,
 ) {
   if (dump) return keptOf(dump, claim);
@@ -376,13 +376,11 @@ function manifestOf(
     ...(!claim.accessModes && accessModes && { accessModes }),
     ...(claim.volumeMode === undefined && volumeMode !== undefined && { volumeMode }),
     ...(claim.storageClass === undefined && storageClass !== undefined && { storageClass }),
-    ...(raw.has(disk.id) && { volumeMode: 'Block' }),
   };
   const was = claim.chosen === undefined ? undefined : dumped.find((one) => pvFactsOf(one).handle === disk.id);
   const known = was ?? originals.get(disk.id) ?? earlier.get(claim.name);
-  // an earlier volume of the claim may have had a filesystem, on another disk
-  const isMisleading = raw.has(disk.id) && textAt(known, 'spec', 'volumeMode') !== 'Block';
-  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, isMisleading ? undefined : known);
+  const use = uses.get(disk.id);
+  return volumeForDisk(disk, described, classes, { taken, asked: live?.volumeName }, { earlier: known, use });
 }
 
 function itemOf({ claim }: Match, manifest: KubeObject, { endpoint }: Situation): Item {

@@ -3,7 +3,7 @@ import { type ClassFacts, classOf } from '../../inventory/storage-class.ts';
 import { textsAt } from '../../inventory/fields.ts';
 import { pvFactsOf, ZONE_KEY } from '../../inventory/persistent-volume.ts';
 import { IN_TREE_EBS, isEbs } from '../../inventory/volume-handle.ts';
-import { USED_AS_TAG } from '../../model/owner-tags.ts';
+import { RAW } from '../../model/owner-tags.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 
@@ -14,20 +14,22 @@ const EBS_CSI = 'ebs.csi.aws.com';
  * The PersistentVolume of a disk, as its provisioner made it. The disk tells size and zone. Filesystem or block, class, mount options
  * and access modes are not in its tags: the claim's manifest and its class say them, or nobody does, and the text says what is missing.
  * A disk that is taken for a filesystem, and is none, would be formatted. `earlier` is a volume on this disk, on its original, or on the claim's last one:
- * a copy of that disk has its filesystem, whatever the class says today.
+ * a copy of that disk has its filesystem, whatever the class says today. `use` is as `usesOfDisks` gives it.
  */
 export function volumeForDisk(
   disk: CloudVolume,
   claim: ExpectedClaim,
   classes: readonly ClassFacts[],
   names: Names,
-  earlier?: KubeObject,
+  { earlier, use }: { readonly earlier: KubeObject | undefined; readonly use: string | undefined },
 ): KubeObject | string {
   const { namespace, name } = claim;
   // every claim that anybody wrote says how it is accessed
   if (!claim.accessModes) return `whether ${namespace}/${name} has a filesystem, and of which class it is`;
   const known = earlier && pvFactsOf(earlier);
-  const was = disk.snapshotId !== undefined || known?.handle === disk.id ? known : undefined;
+  // an earlier volume of the claim may have had a filesystem, on another disk
+  const isMisleading = use === RAW && known?.volumeMode !== 'Block';
+  const was = !isMisleading && (disk.snapshotId !== undefined || known?.handle === disk.id) ? known : undefined;
   // a volume that was written by hand needs no class
   const byHand = was?.driver !== undefined &&
     was.storageClass === claim.storageClass && {
@@ -46,11 +48,11 @@ export function volumeForDisk(
   if (!isEbs(named.provisioner))
     return `how ${disk.id} can be used: class "${named.name}", which ${namespace}/${name} asks for, is of ${named.provisioner}`;
   const driver = named.provisioner === IN_TREE_EBS ? EBS_CSI : named.provisioner;
-  const volumeMode = was?.volumeMode ?? claim.volumeMode ?? 'Filesystem';
+  const volumeMode = use === RAW ? 'Block' : (was?.volumeMode ?? claim.volumeMode ?? 'Filesystem');
   const mountOptions = was ? textsAt(earlier, 'spec', 'mountOptions') : named.mountOptions;
   const partition = was?.partition;
   // only a volume on this very disk knows it better than the snapshot did
-  const noted = known?.handle === disk.id ? undefined : disk.tags[USED_AS_TAG];
+  const noted = known?.handle === disk.id ? undefined : use;
   const zone = { key: ZONE_KEY, operator: 'In', values: [disk.zone] };
   return {
     apiVersion: 'v1',

@@ -39,7 +39,9 @@ it.each([
   });
   const claim = { namespace: 'shop', name: 'files', storageClass: '', accessModes: ['ReadWriteOnce'] };
   expect(
-    copies.map((copy) => volumeForDisk(copy, claim, [], { taken: new Set(), asked: undefined }, dump)),
+    copies.map((copy) =>
+      volumeForDisk(copy, claim, [], { taken: new Set(), asked: undefined }, { earlier: dump, use: undefined }),
+    ),
   ).toMatchObject([{ spec: { csi: { volumeHandle: 'vol-1', volumeAttributes: { partition: '1' } } } }]);
 });
 

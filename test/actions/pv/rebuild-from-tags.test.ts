@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
-import { ec2VolumeFor, nodeObject } from '../../inventory/objects.ts';
+import { ec2Snapshot, ec2VolumeFor, nodeObject } from '../../inventory/objects.ts';
+import type { Ec2Snapshot } from '../../inventory/still-world.ts';
 import { changesIn, planIn } from '../planning.ts';
 
 const [USUAL, AUTO] = ['ebs.csi.aws.com', 'ebs.csi.eks.amazonaws.com'];
@@ -13,12 +14,13 @@ const CLAIM = {
 };
 
 /** The disk of shop/uploads is left, and nothing else. */
-function planWith(manifest: JsonObject, provisioner = USUAL, tags = {}) {
+function planWith(manifest: JsonObject, provisioner = USUAL, tags = {}, snapshots: Ec2Snapshot[] = []) {
   const disk = ec2VolumeFor('vol-0', 'uploads');
   const disks = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'disks' }, provisioner };
   const still = {
     objects: [nodeObject(), disks],
     volumes: [{ ...disk, tags: { ...disk.tags, ...tags } }],
+    snapshots,
     files: [{ path: '/runbooks/m/all.yaml', text: JSON.stringify(manifest) }],
   };
   const cluster = { uid: 'new-0000', servers: [], hasArgocd: false, lost: ['prod-1'] };
@@ -111,6 +113,8 @@ it.each([
   ['xfs', { volumeMode: 'Filesystem', csi: { fsType: 'xfs' } }],
   ['block', { volumeMode: 'Block' }],
 ])('the note that a disk was used as %s goes before its claim and its class', async (usedAs, spec) => {
-  const planned = await planWith(CLAIM, USUAL, { 'drctl/used-as': usedAs });
-  expect(changesIn(planned)).toMatchObject([{ after: { spec } }]);
+  const tags = { 'drctl/used-as': usedAs };
+  expect(changesIn(await planWith(CLAIM, USUAL, tags))).toMatchObject([{ after: { spec } }]);
+  const ofSnapshot = await planWith(CLAIM, USUAL, {}, [ec2Snapshot('snap-1', 'vol-0', { tags })]);
+  expect(changesIn(ofSnapshot)).toMatchObject([{ after: { spec } }]);
 });
