@@ -98,7 +98,7 @@ export type JournalEvent =
 /** What a run goes by, as digests of texts in the store. An answer that accepts a changed one has it as its `data`. */
 export type Definition = Pick<
   RunOpened,
-  'drctl' | 'runbook' | 'stepDigests' | 'stepTitles' | 'manifests' | 'recovered'
+  'drctl' | 'runbook' | 'stepDigests' | 'stepTitles' | 'parameters' | 'manifests' | 'recovered'
 >;
 
 export interface RunOpened extends Told {

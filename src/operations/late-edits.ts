@@ -32,15 +32,11 @@ export function assertChoicesStay(run: string, { now }: Edit, { choices }: RunSt
   }
 }
 
-/** The parameters that the run did not begin with, and whose default is new. The run takes that default, so it needs a yes. */
-export function newParameters({ before, now }: Edit, parameters: JsonObject): string[] {
-  return [...new Set([before, now].flatMap((one) => Object.keys(one.parameters)))]
-    .filter(
-      (name) =>
-        !Object.hasOwn(parameters, name) &&
-        text(before.parameters[name]?.default) !== text(now.parameters[name]?.default),
-    )
-    .map((name) => `parameter ${name}: is ${text(now.parameters[name]?.default)} now`);
+/** The parameters that have no value in the run, and a default in the edited runbook. After a yes the run keeps that value. */
+export function newParameters({ now }: Edit, parameters: JsonObject): string[] {
+  return Object.entries(now.parameters)
+    .filter(([name, one]) => !Object.hasOwn(parameters, name) && one.default !== undefined)
+    .map(([name, one]) => `parameter ${name}: added, with ${text(one.default)}`);
 }
 
 /** The steps whose command has run, and that were edited before they had ended. A person may think that the edit takes its place. */

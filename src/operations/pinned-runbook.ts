@@ -26,7 +26,7 @@ export async function pinnedRunbook(
   return parseText(file, text, { actions: tools.actions, shipped, read: (path) => texts.get(path) });
 }
 
-/** The values that the run began with. */
+/** The values that the run began with, and those of the parameters that an accepted edit has added. */
 export async function pinnedParameters(
   { parameters }: RunOpened,
   { blobs }: Pick<RunStore, 'blobs'>,

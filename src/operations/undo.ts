@@ -12,7 +12,7 @@ import { findRun } from './runs.ts';
 import { driveRequestOf } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import { toldOf } from '../model/told.ts';
-import { pinnedParameters, pinnedRunbook, withDefaults } from './pinned-runbook.ts';
+import { pinnedParameters, pinnedRunbook } from './pinned-runbook.ts';
 
 export interface UndoCommand {
   readonly run: string;
@@ -40,7 +40,7 @@ export async function undo(command: UndoCommand, tools: Toolbox): Promise<RunRes
     notUndoneIn(state, step)[0]?.seq ?? state.steps[step]?.changes.at(-1)?.seq ?? Infinity,
   );
   const pinned = await pinnedRunbook(defined ?? opened, store, tools);
-  const parameters = withDefaults(await pinnedParameters(opened, store), pinned.runbook);
+  const parameters = await pinnedParameters(opened, store);
   const world = await tools.openWorld(target, { userAgent: run });
   try {
     const drive = await driveRequestOf(

@@ -12,7 +12,7 @@ import { findRunToVerify } from './runs.ts';
 import { openSession } from './session.ts';
 import type { Toolbox } from './toolbox.ts';
 import { toldOf } from '../model/told.ts';
-import { pinnedParameters, pinnedRunbook, withDefaults } from './pinned-runbook.ts';
+import { pinnedParameters, pinnedRunbook } from './pinned-runbook.ts';
 
 export interface Verified {
   readonly run: string;
@@ -38,7 +38,7 @@ async function openToVerify(run: string, tools: Toolbox) {
   const state = foldRun((await store.read(run)).lines);
   const opened = openedOf(run, state);
   const pinned = await pinnedRunbook(opened, store, tools);
-  const parameters = withDefaults(await pinnedParameters(opened, store), pinned.runbook);
+  const parameters = await pinnedParameters(opened, store);
   const manifests = Object.entries(opened.manifests).map(async ([path, blob]) => [path, await store.blobs.get(blob)]);
   const session = await openSession(
     {

@@ -59,16 +59,16 @@ test('an edit that comes too late is named, also where a flag accepts it', async
     expect(stderr).toContain(`NOT FOLLOWED: ${text}`);
 });
 
-test('a parameter that an edit adds takes its default, and another default needs a yes', async () => {
+test('a parameter that an edit adds takes its default, and keeps it', async () => {
   const last = `{id: last, when: params.on, uses: shell/run, with: {argv: ['true']}, gate: {confirm: true}}`;
   const run = await paused(write([FIRST, STOP]));
   write([FIRST, STOP, last], '{on: {type: boolean, default: true}}');
   await place.run(['resume', run, ...ACCEPT]);
   write([FIRST, STOP, last], '{on: {type: boolean, default: false}}');
-  expect((await place.run(['resume', run, '--json'])).stderr).toContain('parameter on: is false now');
-  await place.run(['resume', run, ...ACCEPT]);
+  expect((await place.run(['resume', run, '--json'])).stderr).toContain('NOT FOLLOWED: parameter on stays true');
   await answer(run, 'go');
-  assertCode(await place.run(['resume', run]), 8);
+  await place.run(['resume', run]);
+  expect((await statusOf(place, run)).questions).toMatchObject([{ step: 'last' }]);
 });
 
 test('a runbook that no longer offers what was chosen is refused, and the run stays as it was', async () => {

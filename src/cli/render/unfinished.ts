@@ -1,3 +1,4 @@
+import { baseOf } from '../../engine/planning/environment.ts';
 import { doneChanges, hasEnded, lostChanges, type RunState, type StepState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { numberAt } from '../../inventory/fields.ts';
@@ -20,11 +21,7 @@ export function unfinishedLines(state: RunState, width: number): string[] {
       width,
     );
   return [
-    ...about('HALF DONE', isHalfDone, (step) =>
-      state.steps[`${step.id}:undo`]
-        ? `: ${farText(step)}, and then an undo. A resume asks again if it has to repeat a change`
-        : `: ${farText(step)}. A resume does the rest that was approved without asking again. If a deletion was approved, it does that too`,
-    ),
+    ...about('HALF DONE', isHalfDone, (step) => `: ${farText(step)}${restText(state, step)}`),
     ...about(
       'NOT DONE',
       (step) => isUnchanged(state, step) && wasTried(step),
@@ -101,4 +98,12 @@ function worstOf(changes: readonly Change[]): string[] {
     ...say('deleted', ({ risk, after }) => risk === 'destructive' && after === null),
     ...say('stopped', ({ after }) => numberAt(after, 'spec', 'replicas') === 0),
   ];
+}
+
+function restText({ opened, replaced, steps }: RunState, { id }: StepState): string {
+  if (replaced && !Object.hasOwn(opened?.stepDigests ?? {}, baseOf(id.replace(/:undo$/, ''))))
+    return '. It was taken out of the runbook, so no resume does the rest. To go on with it, put it back';
+  return steps[`${id}:undo`]
+    ? ', and then an undo. A resume asks again if it has to repeat a change'
+    : '. A resume does the rest that was approved without asking again. If a deletion was approved, it does that too';
 }

@@ -1,4 +1,4 @@
-import { digestOfText, type Digest } from '../../model/digest.ts';
+import { digestOf, digestOfText, type Digest } from '../../model/digest.ts';
 import type { Definition } from '../../model/journal.ts';
 import type { Json } from '../../model/json.ts';
 import type { Runbook } from '../../model/runbook.ts';
@@ -45,6 +45,10 @@ export async function storedDefinition(request: RunRequest & DefinitionTexts): P
     },
     stepDigests: runbook.stepDigests,
     stepTitles: Object.fromEntries(runbook.phases.flatMap(({ steps }) => steps.map((step) => [step.id, step.title]))),
+    parameters: {
+      digest: digestOf(request.parameters),
+      blob: await store.blobs.put(JSON.stringify(request.parameters)),
+    },
     manifests: await storedTexts(request.manifests, store),
   };
 }

@@ -1,4 +1,4 @@
-import { digestOf, type Digest } from '../../model/digest.ts';
+import type { Digest } from '../../model/digest.ts';
 import { DrctlError } from '../../model/errors.ts';
 import { contextsOf } from '../../model/in-context.ts';
 import type { RunOpened } from '../../model/journal.ts';
@@ -242,14 +242,12 @@ async function stored({ volumesBefore, store }: OpenRequest): Promise<Digest | u
 async function open(request: OpenRequest, identity: Identity, volumes: Digest | undefined): Promise<RunContext> {
   const { store } = request;
   const definition = await storedDefinition(request);
-  const parameters = await store.blobs.put(JSON.stringify(request.parameters));
   const journal = await store.create(request.run, request.driver);
   const context = runContextOf(request, journal);
   const opened: RunOpened = {
     type: 'run.opened',
     run: request.run,
     ...definition,
-    parameters: { digest: digestOf(request.parameters), blob: parameters },
     ...(volumes !== undefined && { volumes }),
     target: { name: request.target.name, class: request.target.class, identity, contexts: contextsOf(request.target) },
     driver: driverWordOf(request.driver),
