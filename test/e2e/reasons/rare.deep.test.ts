@@ -79,9 +79,16 @@ tryEach([
   },
   {
     name: 'the file restores of Velero may not be listed',
-    says: /Whether Velero has restored files over old data cannot be told/,
+    says: /drctl cannot tell whether Velero has restored files over old data/,
     before: (blog) => blog.define('PodVolumeRestore'),
     cause: (blog) => blog.place.fault({ resource: 'podvolumerestores' }, { status: { code: 403 } }),
+    mend: endFaults,
+  },
+  {
+    name: 'the file backups of Velero may not be listed',
+    says: /drctl cannot tell whether a claim of blog is gone whose files Velero has/,
+    before: (blog) => blog.define('PodVolumeBackup'),
+    cause: (blog) => blog.place.fault({ resource: 'podvolumebackups' }, { status: { code: 403 } }),
     mend: endFaults,
   },
   {
