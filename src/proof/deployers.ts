@@ -29,7 +29,7 @@ export async function deployerFindings(namespaces: readonly string[], kube: Kube
   return (await Promise.all(found)).flat();
 }
 
-/** `where` follows the kind. */
+/** For a kind of deployer that may not be listed. `where` stands after the kind in the sentence. */
 export function unlistedFinding(kind: string, apiVersion: string, where = ''): Finding {
   const resource = `${kind.toLowerCase()}s.${groupOf(apiVersion)}`;
   return refusedFinding('one is about to delete what came back', `${kind}s${where}`, resource);

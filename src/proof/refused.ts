@@ -1,7 +1,7 @@
 import type { Finding } from '../model/proof.ts';
 
 /**
- * For a list that the last look was refused. It must not count as empty: what it would have shown is then called recovered.
+ * For a list that the last look may not read. If it counted as empty, drctl could say RECOVERED without having looked.
  * `question` follows "whether". `resources` are as kubectl takes them.
  */
 export function refusedFinding(question: string, kinds: string, resources: string): Finding {

@@ -36,6 +36,13 @@ describe('a list that the last look is refused never counts as empty', async () 
     expect(wrongIn(await look({ ...WELL, forbidden: [kind] })).join()).toContain(named);
   });
 
+  it('Services, where the manifests have one', async () => {
+    const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'db', namespace: 'shop' } };
+    const files = [{ path: '/m/db.yaml', text: JSON.stringify(service) }];
+    const found = await look({ ...WELL, files, forbidden: ['Service'] }, ['/m']);
+    expect(wrongIn(found).join()).toContain('cannot tell whether the Services of shop select its pods');
+  });
+
   it('Applications on the hub', async () => {
     const marked = { ...claim, metadata: { ...claim.metadata, labels: { 'app.kubernetes.io/instance': 'shop' } } };
     const spoke = stillWorld({ ...WELL, objects: (WELL.objects ?? []).map((one) => (one === claim ? marked : one)) });

@@ -23,7 +23,7 @@ export const STATEFUL: ReadonlySet<string> = new Set([
 ]);
 
 const ONLY_MARKED =
-  'if a claim or a volume was never in Git, it has only got the mark of the Application from another object. Take that off it: the annotation argocd.argoproj.io/tracking-id, or the instance label';
+  'if a claim or a volume was never in Git, its mark of Argo CD is only a copy. Remove that mark: the annotation argocd.argoproj.io/tracking-id, or the instance label';
 
 /** What keeps an unfreeze from going on, and in which words. */
 export interface Reason {

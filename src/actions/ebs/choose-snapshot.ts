@@ -155,7 +155,7 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
       ...twinsLine(several),
       ...(first?.taken ?? []).map(
         ({ id }) =>
-          `if its own disk is right, which is still there, and which another claim has now: --choose ${of}=${id}`,
+          `the disk of that snapshot is still there, and another claim has it now. If it is right: --choose ${of}=${id}`,
       ),
       ...several.map((one) => `if the snapshot ${dateOf(one)}${clusterNote(one)} is right: --choose ${of}=${one.id}`),
       ...(disk

@@ -51,7 +51,7 @@ export function grownText(found: readonly Found[]): string[] {
   const { claim, snapshot } = first;
   const more = others.length === 0 ? '' : ` The same holds for ${others.length} more.`;
   return [
-    `${claim.name} asks for ${claim.request ?? ''}, and ${snapshot.id} has ${snapshot.sizeGiB ?? '?'} GiB. The disk gets the size of the claim.${more} The EBS CSI driver grows a filesystem when it mounts the disk, but no partition`,
+    `${claim.name} asks for ${claim.request ?? ''}, and ${snapshot.id} has ${snapshot.sizeGiB ?? '?'} GiB. The disk gets the size of the claim.${more} The EBS CSI driver grows a filesystem when it mounts the disk. It does not grow a partition`,
   ];
 }
 

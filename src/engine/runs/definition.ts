@@ -62,7 +62,7 @@ async function storedTexts(
   return digests;
 }
 
-/** The places of the steps that have brought data back, or have begun to, and that the new runbook has not as they were. */
+/** The places of the recovering steps that have acted, and that the edit changes or removes. */
 function recoveredBefore(
   { pinned, runbook }: Pick<RunRequest, 'runbook'> & Pick<Compared, 'pinned'>,
   { environment, planning, recorder: { state } }: Pick<RunContext, 'environment' | 'planning' | 'recorder'>,

@@ -12,7 +12,7 @@ import { driverWordOf } from './run.ts';
 import { undoStep, type Undone } from '../steps/undo-step.ts';
 
 export interface UndoRequest extends RunRequest {
-  /** Its id. */
+  /** The id of the step. */
   readonly step: string;
   /** A run that was opened on the cluster after this one. */
   readonly laterRun?: string | undefined;

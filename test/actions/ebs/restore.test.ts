@@ -325,5 +325,7 @@ it('offers the disk of a snapshot that is still there, where two claims are on t
     volumes: names.map((name, at) => ec2VolumeFor(`vol-${at}`, name)),
     snapshots: [snapshot('snap-0', 'data-kafka-0', '2026-11-20T03:00:00Z', { volumeId: 'vol-0' })],
   });
-  expect(JSON.stringify(planned)).toMatch(/if its own disk is right[^"]*--choose shop\/data-kafka-0=vol-0/);
+  expect(JSON.stringify(planned)).toMatch(
+    /the disk of that snapshot is still there[^"]*--choose shop\/data-kafka-0=vol-0/,
+  );
 });
