@@ -5,7 +5,7 @@ import { ec2VolumeIdOf } from './volume-handle.ts';
 /**
  * Ids of the disks that one of these PersistentVolumes uses raw. A disk may have a second volume: one that lacks `volumeMode` by mistake,
  * or a raw one with which somebody looks into the disk. In doubt, the disk counts as raw.
- * Only who writes the answer into a tag gives `impactAt`, the incident start: the tag stays when the look into the disk is over.
+ * `impactAt` is the incident start. Give it where the answer goes into a tag: a raw volume that was made after that time then does not count against an older filesystem.
  */
 export function rawDisksOf(pvs: readonly PvFacts[], impactAt?: string): ReadonlySet<string> {
   const raw = pvs.filter(({ volumeMode }) => volumeMode === 'Block');

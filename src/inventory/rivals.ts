@@ -9,7 +9,7 @@ import type { Survey } from './survey.ts';
 import { ec2VolumeIdOf } from './volume-handle.ts';
 
 /**
- * By the id of a disk: the copies that may have replaced it. Not of a disk whose PersistentVolume shows that its claim had it until the disaster.
+ * By the id of a disk: the copies that may have replaced it. A disk is left out if its claim had it until the disaster.
  * `known` are the PersistentVolumes of the cluster, and `dumped` those of the manifests.
  */
 export function replacementsIn(

@@ -98,9 +98,10 @@ function setMadeAnew({ was, orphans }: ObjectEvent & { readonly was: Thing }, vi
   const goes = (claim: Thing): boolean =>
     policyOf(was, 'whenDeleted') === 'Delete' ||
     (claim.object.metadata.deletionTimestamp !== undefined && hasMemberWith(claim, was));
-  const claim = claimsOutside(was, 0, view).find((one) => goes(one) && dataOf(one, view) === 'kept');
+  const [claim, ...more] = claimsOutside(was, 0, view).filter((one) => goes(one) && dataOf(one, view) === 'kept');
   if (!claim) return [];
-  const through = `${nameOf(claim)} goes with ${nameOf(was)}, and this makes the set anew on a new, empty volume. The old one is kept: pv/rebind gives it back`;
+  const claims = `${nameOf(claim)}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  const through = `${nameOf(was)} goes with ${claims}, and this makes it anew on new, empty volumes. The old ones are kept: pv/rebind gives them back`;
   return remakersOf(was, {}, view).map((maker) => empty(maker, through));
 }
 

@@ -26,7 +26,7 @@ it(
   600_000 + count * 20_000,
 );
 
-/** The last line can be pasted as a `Walk`. */
+/** The last line is the `Walk`. A loss that depends on timing may not come again with it. */
 function linesOf({ past, requests, lost, world, steps }: Danger): string {
   return [...past, `${JSON.stringify(requests)} lost ${lost.join(', ')}`, JSON.stringify({ world, steps })].join('\n');
 }

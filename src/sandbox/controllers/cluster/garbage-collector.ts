@@ -102,7 +102,7 @@ class Collector {
       return;
     }
     if (!hasFinalizer(owner, FOREGROUND)) return;
-    // two that own each other would otherwise ask for each other for ever
+    // without this test, two objects that own each other would put each other into the queue for ever
     for (const [kind, dependent] of dependents) if (!isTerminating(dependent)) this.#add(kind, dependent);
     if (
       !mayRelease(
