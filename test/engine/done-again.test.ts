@@ -80,20 +80,3 @@ test('a step whose choice later steps have followed is not begun again for its c
   await bench.resume({ operator: 'bob', account: 'bob', script: answers({ moved: 'yes', choice: 'two' }) });
   expect(bench.state()).toMatchObject({ outcome: 'succeeded', choices: { pick: 'one' } });
 });
-
-test.each([
-  ['has ended', {}, 1],
-  ['still holds', { gate }, 0],
-])('data is put in place again behind a stop that %s', async (_, start, warnings) => {
-  const stop = { with: { boxes: { door: 'shut' } }, until: 'start' };
-  const a = { uses: 'toy/bring', with: { boxes: { a: 'on' } } };
-  const bench = new Bench(runbookOf({ p: { stop, a, start, c: { gate } } }));
-  for (const box of ['door', 'a']) bench.world.set(box, {});
-  const waits = { 'start:confirm': 'nobody', 'c:confirm': 'nobody', moved: 'nobody' } as const;
-  await bench.run({ script: answers(waits) });
-  bench.world.set('a', { first: 'off' });
-  await bench.resume({ script: answers(waits) });
-  const lines = bench.place.runs.get('run-1')?.lines ?? [];
-  const told = lines.filter(({ event }) => event.type === 'step.noticed' && event.because.startsWith('NOT REPEATED'));
-  expect(told).toHaveLength(warnings);
-});

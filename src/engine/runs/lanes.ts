@@ -180,7 +180,13 @@ export async function beginInTurn(
 
 async function runInstance(instance: Instance, context: RunContext): Promise<boolean> {
   if (context.drain.active) return false;
-  if (isOutdated(instance, context)) await findRegressed(context, [instance]);
+  const again = isOutdated(instance, context) ? await findRegressed(context, [instance]) : [];
+  const hold = again.find(({ id, step }) => id !== instance.id && step.until !== undefined);
+  if (hold) {
+    // its lane is over, and the next resume begins there
+    const because = `"${instance.step.title}" has to be done again, and "${hold.step.title}" before it. Resume the run`;
+    context.drain.start({ is: 'paused', because }, instance.id);
+  }
   return (await runStep(instance, context)) !== 'stopped';
 }
 

@@ -4,12 +4,13 @@ import { UNDONE } from '../../model/journal.ts';
 import { changesOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
 import { isEditedSince } from '../../journal/edits.ts';
-import { hasEnded } from '../../journal/fold.ts';
+import { hasEnded, type StepState } from '../../journal/fold.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
 import { actionOf, lookAt, plannedStepOf, touchesOf } from '../planning/look.ts';
 import { writeSameField } from '../planning/same-field.ts';
 import { stepsBefore } from '../planning/steps-before.ts';
+import { endsOf, isHoldOver, ITS_TURN } from '../steps/hold-span.ts';
 import { dataPlacedAt, outdatedTasks } from '../steps/outdated-tasks.ts';
 import { tellNewLoss, tellNews } from '../steps/news.ts';
 import { runStep } from '../steps/step.ts';
@@ -21,35 +22,48 @@ export async function findRegressed(context: RunContext, among = endedInstances(
   const found: Instance[] = [];
   for (const instance of among) {
     if (context.drain.active) break;
-    const state = context.recorder.state.steps[instance.id];
-    if ((state?.end !== 'done' && state?.end !== 'satisfied') || !state.when) continue;
+    if (!wasDone(context.recorder.state.steps[instance.id])) continue;
     const edit = editOf(instance, context);
     const need = instance.step.until === undefined ? await needOf(instance, edit, env, context) : undefined;
-    if (need !== undefined) found.push(await regress(instance, need, context));
-    else if (edit === 'too late') await tellOfEdit(instance, context);
+    if (need === undefined) {
+      if (edit === 'too late') await tellOfEdit(instance, context);
+      continue;
+    }
+    found.push(await regress(instance, need, context));
+    if (!need.startsWith(CHECK)) found.push(...(await renewHolds(instance, context)));
   }
-  for (const instance of found) await tellOfEndedStops(instance, context);
   return found;
 }
 
-/** Data is to be put in place again, and later steps have ended what kept others away from it the first time. */
-async function tellOfEndedStops({ id, step }: Instance, context: RunContext): Promise<void> {
-  const { catalogue } = context.planning;
-  if (actionOf(catalogue, step.uses).recovers === undefined) return;
-  const before = stepsBefore(step, context.runbook.phases);
-  const ended = [...new Set(endedInstances(context).map((one) => one.step))];
-  const isEndedBy = (stop: Step, later: Step): boolean => {
-    const { establishes } = actionOf(catalogue, stop.uses);
-    return (
-      later.id === stop.until || (establishes !== undefined && actionOf(catalogue, later.uses).undoes === establishes)
-    );
-  };
-  const over = ended.filter(
-    (one) => before.has(one.id) && ended.some((later) => !before.has(later.id) && isEndedBy(one, later)),
-  );
-  if (over.length === 0) return;
-  const news = `NOT REPEATED: ${over.map(({ title }) => `"${title}"`).join(', ')}. Later steps have taken these back, so others may act while "${step.title}" runs again. To stop them first, abort this run and begin a new one`;
-  await warn(news, id, context);
+/**
+ * The runbook wants these holds while the step puts data in place, and later steps have ended them. So each is done again, and so is the step
+ * that ends it. Returns both.
+ */
+async function renewHolds({ step }: Instance, context: RunContext): Promise<Instance[]> {
+  const { runbook, recorder, planning } = context;
+  if (actionOf(planning.catalogue, step.uses).recovers === undefined) return [];
+  const [before, ended] = [stepsBefore(step, runbook.phases), endedInstances(context)];
+  const renewed: Instance[] = [];
+  for (const hold of ended) {
+    const end = runbook.phases.flatMap(({ steps }) => steps).find(({ id }) => id === hold.step.until);
+    if (!end || !before.has(hold.step.id) || !stepsBefore(end, runbook.phases).has(step.id)) continue;
+    const state = recorder.state.steps[hold.id];
+    if (!wasDone(state) || state.regressed !== undefined || !isHoldOver(hold, recorder.state)) continue;
+    // a step that was left out, or whose command must not run twice, could not end the hold again
+    const isRepeatable = actionOf(planning.catalogue, end.uses).kind !== 'once';
+    if (!isRepeatable || endsOf(hold, recorder.state).some((one) => hasEnded(one) && !wasDone(one))) continue;
+    if ((await lookAt(hold, context.environment(), planning)).found.effect === 'satisfied') continue;
+    // the end first: a run that is killed between the two must not keep a hold that nothing ends
+    for (const one of ended.filter((each) => each.step.id === end.id && !renewed.includes(each)))
+      renewed.push(await regress(one, `${ITS_TURN}, after "${hold.step.title}"`, context));
+    renewed.push(await regress(hold, `${ITS_TURN}, before "${step.title}"`, context));
+  }
+  return renewed;
+}
+
+/** It has ended, and was neither left out nor accepted as it was. */
+function wasDone(state: StepState | undefined): state is StepState {
+  return (state?.end === 'done' || state?.end === 'satisfied') && state.when;
 }
 
 /** What a step that has ended needs now, as words after "needs". Undefined: nothing. */
@@ -87,12 +101,12 @@ async function needOf(
   // later steps have followed a choice, so its step is not begun again
   const isCheck = (step.verify.length > 0 || step.gate?.at === 'after' || onlyLooks) && !step.gate?.choose;
   if (!isCheck || changes.length > 0) return undefined;
-  if (isOnOtherData) return CHECK_AGAIN;
-  return edit === 'followed' ? 'its check again: it was edited' : undefined;
+  // what a check has seen says nothing of data that came after it, as after a corrected `--choose`
+  if (isOnOtherData) return `${CHECK}: an earlier step has put other data in place`;
+  return edit === 'followed' ? `${CHECK}: it was edited` : undefined;
 }
 
-/** What a check has seen says nothing of data that came after it, as after a corrected `--choose`. */
-const CHECK_AGAIN = 'its check again: an earlier step has put other data in place';
+const CHECK = 'its check again';
 
 async function regress(instance: Instance, because: string, { host, recorder }: RunContext): Promise<Instance> {
   const step = instance.id;

@@ -24,6 +24,7 @@ import { stopsWriters } from '../planning/look.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
 import { onlyProtects } from './lanes.ts';
 import { hasOnlyProtected } from './protect-first.ts';
+import { isHoldOver } from '../steps/hold-span.ts';
 import { endedInstances, findRegressed } from './regressed.ts';
 import { approve, begunAtAll, driverWordOf, planInRun, protectFirst } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
@@ -199,12 +200,11 @@ function isApproved(context: Pick<RunContext, 'recorder'>, request: ResumeReques
 /** Holds that were established come first: nothing is written under a freeze that has unfrozen meanwhile. */
 async function holdsFirst(context: RunContext): Promise<void> {
   const { state } = context.recorder;
-  const began = new Set(Object.keys(state.steps).map((id) => id.replace(/\[.*$/, '')));
   for (const answered of state.answers)
     if (answered.kind === 'hold' && answered.answer.value === 'go-on') context.holds.giveUp(answered.step ?? '');
   for (const instance of endedInstances(context)) {
     const { end, when } = state.steps[instance.id] ?? {};
-    if (instance.step.until === undefined || began.has(instance.step.until)) continue;
+    if (instance.step.until === undefined || isHoldOver(instance, state)) continue;
     // What was left out, by a person or by its condition, or accepted as it was, is not held.
     if (when === true && (end === 'done' || end === 'satisfied')) context.holds.begin(instance);
   }

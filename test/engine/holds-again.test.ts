@@ -1,0 +1,74 @@
+import { describe, expect, test } from 'vitest';
+import { Bench, runbookOf, type StepLike } from './world/bench.ts';
+import { answers } from './world/host.ts';
+
+const gate = { confirm: true, at: 'before' } as const;
+const sets = (boxes: Record<string, string>) => ({ with: { boxes } });
+const YES = answers({ moved: 'yes' });
+
+/** A run that has shut a door, put data in place and opened the door, and that waits at its last step. Then the data goes. */
+async function lostAgain(more: Record<string, StepLike> = {}, skip = {}): Promise<Bench> {
+  const stop = { ...sets({ door: 'shut' }), until: 'start' };
+  const data = { ...sets({ data: 'old' }), uses: 'toy/bring' };
+  const bench = new Bench(runbookOf({ p: { stop, data, start: sets({ door: 'open' }), last: { gate }, ...more } }));
+  for (const box of ['door', 'data']) bench.world.set(box, {});
+  await bench.run({ skip, script: answers({ 'last:confirm': 'nobody' }) });
+  bench.world.set('data', { first: 'empty' });
+  return bench;
+}
+
+function writers(bench: Bench): string[] {
+  const lines = bench.place.runs.get('run-1')?.lines ?? [];
+  return lines.flatMap(({ event }) => (event.type === 'changes.began' ? event.step : []));
+}
+
+const doorOf = (bench: Bench): unknown => bench.world.boxes.get('door')?.fields['first'];
+
+describe('data that is put in place again after its hold has ended', () => {
+  test('gets the hold again first, and the hold ends again', async () => {
+    const bench = await lostAgain();
+    expect(await bench.resume({ script: YES })).toMatchObject({ exit: 'done' });
+    expect(writers(bench).slice(3, 6)).toEqual(['stop', 'data', 'start']);
+    expect(doorOf(bench)).toBe('open');
+  });
+
+  test('is not written while nobody has said yes to the hold', async () => {
+    const bench = await lostAgain();
+    for (const _ of [1, 2]) await bench.resume({ script: (one) => (one.step === 'stop' ? 'nobody' : YES(one)) });
+    expect(writers(bench)).toHaveLength(3);
+    expect(await bench.resume({ script: YES })).toMatchObject({ exit: 'done' });
+    expect(writers(bench).slice(3, 6)).toEqual(['stop', 'data', 'start']);
+  });
+
+  test('is held for over a pause as well', async () => {
+    const bench = await lostAgain();
+    await bench.resume({ script: (one) => (one.step === 'data' ? 'nobody' : YES(one)) });
+    bench.world.set('door', { first: 'open' });
+    const result = await bench.resume({ script: answers({ hold: 'nobody', moved: 'yes' }) });
+    expect(result.state.openQuestions.map(({ question }) => question.kind)).toContain('hold');
+    expect(writers(bench).slice(3)).toEqual(['stop']);
+  });
+
+  test('goes on without the hold where a person leaves that out', async () => {
+    const bench = await lostAgain();
+    await bench.resume({ script: answers({ moved: 'nobody' }) });
+    expect(await bench.resume({ skip: { stop: 'users must stay in' }, script: YES })).toMatchObject({
+      exit: 'exceptions',
+    });
+    expect(writers(bench).slice(3, 4)).toEqual(['data']);
+    expect(doorOf(bench)).toBe('open');
+  });
+
+  test('does not run a step that a person has left out', async () => {
+    const bench = await lostAgain({}, { start: 'by hand' });
+    bench.world.set('door', { first: 'by hand' });
+    await bench.resume({ script: YES });
+    expect(doorOf(bench)).toBe('by hand');
+  });
+});
+
+test('another step that is done again leaves an ended hold alone', async () => {
+  const bench = await lostAgain({ data: sets({ data: 'old' }) });
+  await bench.resume({ script: YES });
+  expect(writers(bench).slice(3, 4)).toEqual(['data']);
+});
