@@ -76,9 +76,27 @@ function memberClaimOf(object: KubeObject): string | undefined {
 /** When a backup ended, by the name of a Restore or by the backup label of what it has made: until then it took in what was there. Undefined where nothing tells it. */
 export type BackupTimes = (restore: string | undefined, label: string | undefined) => string | undefined;
 
-/** The Restore names its backup. People delete a Restore to try again: then the label of the claim does. */
-export async function backupTimesIn(kube: KubeReader): Promise<BackupTimes> {
-  const [restores, ended] = await Promise.all([
+/** On a Restore of `velero/restore`: when its backup ended. The journal keeps it after Velero has deleted both. */
+export const BACKUP_ENDED = 'drctl/backup-ended';
+
+/** The name of the backup of such a Restore, and when it ended. Of any other object: nothing. */
+export function backupNotedOn(restore: unknown): (readonly [backup: string, endedAt: string])[] {
+  const [name, endedAt] = [
+    textAt(restore, 'spec', 'backupName'),
+    textAt(restore, 'metadata', 'annotations', BACKUP_ENDED),
+  ];
+  return name === undefined || endedAt === undefined ? [] : [[name, endedAt]];
+}
+
+/**
+ * The Restore names its backup. People delete a Restore to try again: then the label of the claim does. `noted` says by name when backups
+ * ended that may have expired since.
+ */
+export async function backupTimesIn(
+  kube: KubeReader,
+  noted: Readonly<Record<string, string>> = {},
+): Promise<BackupTimes> {
+  const [restores, live] = await Promise.all([
     factsIn(
       kube,
       'Restore',
@@ -87,6 +105,7 @@ export async function backupTimesIn(kube: KubeReader): Promise<BackupTimes> {
     backupEndsIn(kube),
   ]);
   const used = new Map(restores);
+  const ended = new Map([...Object.entries(noted).map(([name, at]) => [veleroLabel(name), at] as const), ...live]);
   return (restore, label) => {
     const named = used.get(restore ?? '');
     // a step gives its second try the name of the first, and the label may then be that of the first

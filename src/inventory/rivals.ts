@@ -39,14 +39,16 @@ export async function rivalsOf(
 ): Promise<ReadonlyMap<string, string>> {
   if (!seen.cloud) return new Map();
   const known = await world.kube('cluster').facts('v1', 'PersistentVolume', {}, pvFactsOf);
-  const young = seen.cloud.volumes.filter(({ createTime }) => isMadeAfter(createTime, since));
+  // a restore into another namespace leaves a copy that is reserved for the claim, which was never on it
+  const idle = new Set(known.flatMap(({ phase, handle }) => (phase === 'Available' ? ec2VolumeIdOf(handle) : [])));
+  const unproven = seen.cloud.volumes.filter(({ id, createTime }) => isMadeAfter(createTime, since) || idle.has(id));
   const [replaced, sources] = await Promise.all([
     replacementsIn(seen, { known, dumped: [] }, world.cloud, impactAt),
-    sourcesOf(young, world.cloud, snapshots),
+    sourcesOf(unproven, world.cloud, snapshots),
   ]);
   const usable = snapshots.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt));
   const byDisk = Map.groupBy(usable, ({ volumeId }) => volumeId);
-  const restored = young.flatMap((disk): (readonly [string, string])[] => {
+  const restored = unproven.flatMap((disk): (readonly [string, string])[] => {
     const { claim, taken = '', disk: original = '' } = sources.get(disk.id) ?? {};
     if (claim !== undefined && claim !== (ownerOf(disk) ?? claim)) return [[disk.id, `a copy of data of ${claim}`]];
     const isNewer = (one: CloudSnapshot): boolean => Date.parse(one.startTime) > Date.parse(taken);

@@ -20,6 +20,8 @@ export interface Stray {
   readonly disk: CloudVolume;
   /** One whose `claimRef` somebody has taken off, to make it available again. Or one that another claim has used, and has left for its own. */
   readonly pv?: PvFacts;
+  /** Its tags name another cluster. Only with `withOthers`. */
+  readonly isOther?: true;
 }
 
 /**
@@ -36,7 +38,8 @@ export async function straysIn(
     cluster,
     impactAt,
     target,
-  }: Pick<Situation, 'endpoint' | 'cluster' | 'impactAt'> & { readonly target?: string },
+    withOthers = false,
+  }: Pick<Situation, 'endpoint' | 'cluster' | 'impactAt'> & { readonly target?: string; readonly withOthers?: boolean },
 ): Promise<Stray[]> {
   const [tagged, noted] = await Promise.all([
     taggedDisks(namespaces, pvs, world, { endpoint, cluster }),
@@ -63,15 +66,18 @@ export async function straysIn(
       isMadeAfter(phaseSince, impactAt) &&
       labelOf(claim) !== labelOf(owner) &&
       home.has(labelOf(claim)));
-  return disks.flatMap(({ volume, owner }) => {
+  return disks.flatMap(({ volume, owner }): Stray[] => {
     const over = standing.get(volume.id) ?? [];
     const claim = claimIn(volume);
     const isNew = isRestored(volume, when) || isNewer({ cloud: volume, attachments: [] }, when);
     const isOther = owner.is === 'other' && (target === undefined || !isHeldBy(target, volume.tags));
-    if (!claim || isNew || isOther || !over.every((pv) => isLeft(pv, claim))) return [];
+    if (!claim || isNew || (isOther && (!withOthers || over.length > 0)) || !over.every((pv) => isLeft(pv, claim)))
+      return [];
     const [pv] = over;
     if (pv) return [{ name: pv.name, claim, disk: volume, pv }];
-    return isThere(volume) && !busy.has(volume.id) ? [{ name: volume.id, claim, disk: volume }] : [];
+    return isThere(volume) && !busy.has(volume.id)
+      ? [{ name: volume.id, claim, disk: volume, ...(isOther && { isOther }) }]
+      : [];
   });
 }
 

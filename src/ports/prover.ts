@@ -35,6 +35,8 @@ export interface Recovered {
   readonly formatted?: readonly string[];
   /** Handles of volumes that were made since, written to, and set aside: they were to be kept. */
   readonly setAside?: readonly string[];
+  /** By the name of a backup that the run has restored: when it ended, in RFC 3339. */
+  readonly backupEnds?: Readonly<Record<string, string>>;
   /** Outside `places`, named by Changes that were sent. */
   readonly endangered?: readonly EndangeredClaim[];
   /** Objects that the run has created or unpaused, and has not deleted or paused since. */

@@ -23,6 +23,7 @@ import {
   isYoung,
 } from './ground.ts';
 import { afterEarlierVolume } from './late-start.ts';
+import { withUnnamed } from './unnamed-cluster.ts';
 import { againstNotes } from './against-notes.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
@@ -35,7 +36,7 @@ export function claimFindings(ground: Ground): Finding[] {
   const indexed = indexOf(ground);
   // one that no pod wants yet is made its volume once one does
   const used = claims.filter((one) => one.phase !== 'Pending' || isWanted(one, indexed));
-  const found = used.map((claim) => findingOf(claim, indexed));
+  const found = used.map((claim) => withUnnamed(findingOf(claim, indexed), claim, indexed));
   const good = found.filter(({ state }) => state === 'ok');
   const restored = good.filter(({ text }) => text === RESTORED).length;
   const cloned = good.filter(({ text }) => text === CLONED).length;

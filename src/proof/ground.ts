@@ -46,6 +46,8 @@ export interface Ground {
   readonly backups: BackupTimes;
   /** By the name of a claim: the old disks that have its tags, and no PersistentVolume. The newest comes first. */
   readonly bare: ReadonlyMap<string, readonly { readonly disk: CloudVolume }[]>;
+  /** By the name of a claim: the old disks with its tags in another cluster, which may be the lost one. */
+  readonly unnamed: ReadonlyMap<string | undefined, readonly CloudVolume[]>;
   /** Ids of disks that are copies of empty ones. */
   readonly copies: ReadonlySet<string>;
   /** By the id of a disk that was made from a snapshot. */

@@ -6,7 +6,7 @@ import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
 import { foreignDisks } from '../inventory/foreign-disks.ts';
 import { isMadeAfter, SECOND } from '../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
-import { straysIn, withOwners } from '../inventory/strays.ts';
+import { withOwners } from '../inventory/strays.ts';
 import { successorsOf } from '../inventory/successors.ts';
 import { nodeFactsOf } from '../inventory/survey.ts';
 import { unlessNoCloud } from '../inventory/unless-no-cloud.ts';
@@ -38,6 +38,7 @@ import { releaseFindings } from './releases.ts';
 import { findingsAmong, deployerFindings, unlistedFinding } from './deployers.ts';
 import { overwrittenFindings } from './overwritten.ts';
 import { patroniFindings } from './patroni.ts';
+import { leftBehind } from './unnamed-cluster.ts';
 import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { unmountedFindings } from './unmounted.ts';
@@ -192,11 +193,7 @@ async function claimsIn(
   const kube = world.kube(endpoint);
   const [found, volumes, pods, nodes] = await storageOf(namespace, kube);
   const claims = found.filter(({ scratch }) => scratch === undefined);
-  const strays = await straysIn([namespace], volumes, world, {
-    endpoint,
-    ...(cluster?.lost && { cluster }),
-    ...(since !== undefined && { impactAt: since }),
-  });
+  const { strays, unnamed } = await leftBehind({ endpoint, namespace }, volumes, recovered, world);
   const owned = withOwners(volumes, strays);
   const named = new Set(claims.map(({ volumeName }) => volumeName));
   const ids = owned.flatMap(({ name, claim, handle }) =>
@@ -228,8 +225,9 @@ async function claimsIn(
   const stand = claimFindings({
     ...place,
     files: isRestored ? await fileRestoresIn(kube) : [],
-    backups: isRestored ? await backupTimesIn(kube) : () => undefined,
+    backups: isRestored ? await backupTimesIn(kube, recovered.backupEnds) : () => undefined,
     bare: Map.groupBy(bare, ({ claim }) => claim.name),
+    unnamed,
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
     snapshots: await snapshotsBeside(cloud ?? [], { ...place, rebound }, world, { endpoint, cluster, since }),
     rebound,

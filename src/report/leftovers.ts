@@ -1,5 +1,5 @@
 import { KINDS } from '../changes/index.ts';
-import { fieldOf } from '../inventory/fields.ts';
+import { fieldOf, textAt } from '../inventory/fields.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { lostText } from '../journal/fold-step.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
@@ -46,11 +46,22 @@ export function leftoversOf(state: Pick<RunState, 'steps' | 'exceptions' | 'open
       endpoint: change.begun.change.object.endpoint,
       traces: tracesOf(change),
       endsHold: endsHold(change),
+      binds: change.outcome === 'done' ? textAt(change.begun.change.after, 'spec', 'volumeName') : undefined,
     }));
+  // a volume that was set aside is in use again once a later Change has put a claim on it
+  const boundAt = new Map<string, number>(
+    performed.flatMap(({ binds }, index) =>
+      binds === undefined ? [] : [[`PersistentVolume ${binds}`, index] as const],
+    ),
+  );
   const found = [
     ...switchedOf(performed, state.opened),
     ...performed
-      .flatMap((one) => remnantsOf(one, state.opened))
+      .flatMap((one, index) =>
+        remnantsOf(one, state.opened).filter(
+          ({ kind, object }) => kind !== 'volume' || index > (boundAt.get(object) ?? -1),
+        ),
+      )
       .filter(({ kind }) => kind !== 'disk' || !state.outcome.startsWith('succeeded')),
     ...Object.values(state.steps).flatMap((step) => unfinished(step, state.opened?.run ?? 'RUN')),
   ];

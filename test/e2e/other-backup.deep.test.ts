@@ -43,6 +43,15 @@ test('a person says no to the backup, is told how to take another one, and that 
 
   await place.run(['resume', run, '--yes', '--backup', oldest], { timeout: 180_000 });
   expect(await restored()).toEqual([oldest]);
+
+  // Velero deletes a backup that has expired, and its restores. It is stopped here, or it would read them from its bucket again
+  await api.patch({ group: 'apps', version: 'v1', resource: 'deployments' }, 'velero', 'velero', 'merge', {
+    spec: { replicas: 0 },
+  });
+  for (const kind of ['restores', 'backups'])
+    for (const { metadata } of (await api.list(velero(kind))).items)
+      await api.delete(velero(kind), metadata.name ?? '', 'velero');
+  expect((await place.run(['verify', run, '--json'])).stdout).toContain('3 restored from a backup');
 }, 400_000);
 
 test('a runbook that restores nothing refuses --backup', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { rivalsOf } from '../../src/inventory/rivals.ts';
 import { survey } from '../../src/inventory/survey.ts';
-import { ec2Snapshot, ec2Volume, ec2VolumeFor } from './objects.ts';
+import { ec2Snapshot, ec2Volume, ec2VolumeFor, pvObject } from './objects.ts';
 import { type Still, stillWorld } from './still-world.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
@@ -19,6 +19,15 @@ it.each<[string, Still, Record<string, string>]>([
   [
     'an older snapshot',
     { volumes: [restored], snapshots: [shot('snap-1', 'files', '01:00'), shot('snap-2', 'files', '02:00')] },
+    { 'vol-1': 'snap-2 is newer than its snapshot' },
+  ],
+  [
+    'an older snapshot, made long ago and never used',
+    {
+      objects: [pvObject({ handle: 'vol-1', claim: 'shop/files', phase: 'Available' })],
+      volumes: [{ ...restored, createTime: '2026-11-20T01:30:00Z' }],
+      snapshots: [shot('snap-1', 'files', '01:00'), shot('snap-2', 'files', '02:00')],
+    },
     { 'vol-1': 'snap-2 is newer than its snapshot' },
   ],
   [

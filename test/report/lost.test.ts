@@ -40,3 +40,16 @@ it.each([
   const { lines } = new Story().at(0, opened(), stepBegan('rebind'), sent('rebind', gone), came('rebind', gone));
   expect(lostIn({ ...foldRun(lines), proof: { at: '', findings: [] } })).toEqual([expect.stringContaining(text)]);
 });
+
+it('a volume is not counted as set aside once its claim is back on it', () => {
+  const name = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data' };
+  const proof = { volume: 'pv-0', uid: 'p', policy: 'Retain', handle: 'vol-0' } as const;
+  const gone = deleteObject({ object: { ...name, endpoint: 'cluster', uid: 'u' }, proof });
+  const lostWith = (volumeName: string) => {
+    const back = change({ object: { ...name, endpoint: 'cluster' }, before: null, after: { spec: { volumeName } } });
+    const events = [gone, back].flatMap((one) => [sent('rebind', one), came('rebind', one)]);
+    const { lines } = new Story().at(0, opened(), stepBegan('rebind'), ...events);
+    return lostIn({ ...foldRun(lines), proof: { at: '', findings: [] } });
+  };
+  expect([lostWith('pv-0').length, lostWith('pv-1').length]).toEqual([0, 1]);
+});

@@ -1,12 +1,12 @@
 import { createObject } from '../../changes/index.ts';
-import { OWN_RESTORE } from '../../inventory/file-restores.ts';
+import { BACKUP_ENDED, OWN_RESTORE } from '../../inventory/file-restores.ts';
 import type { Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { digestOf, shortDigest } from '../../model/digest.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { resourceOf } from '../../model/kube-kinds.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { VELERO_API } from './survey.ts';
+import { type BackupFacts, VELERO_API } from './survey.ts';
 
 /** What a step asks Velero to restore. */
 interface Asked {
@@ -51,14 +51,18 @@ function filtersOf({ namespace, volumes, include, exclude, selector }: Asked): J
 }
 
 /** Makes the Restore of the backup with that name. */
-export function restoreItem(given: Asked, backup: string, because: string, situation: Situation): Item {
+export function restoreItem(given: Asked, backup: BackupFacts, because: string, situation: Situation): Item {
   const name = restoreNameOf(given, situation);
   const orders = given.include === undefined || given.include.includes('*') ? ORDERS : [];
+  const annotations = {
+    'drctl/step': situation.address,
+    ...(backup.endedAt !== undefined && { [BACKUP_ENDED]: backup.endedAt }),
+  };
   const manifest: KubeObject = {
     apiVersion: VELERO_API,
     kind: 'Restore',
-    metadata: { name, namespace: given.veleroNamespace, annotations: { 'drctl/step': situation.address } },
-    spec: { backupName: backup, ...filtersOf({ ...given, exclude: [...given.exclude, ...orders] }) },
+    metadata: { name, namespace: given.veleroNamespace, annotations },
+    spec: { backupName: backup.name, ...filtersOf({ ...given, exclude: [...given.exclude, ...orders] }) },
   };
   const change = createObject({ endpoint: situation.endpoint, manifest, risk: 'opaque', because });
   return { key: `Restore ${name}`, changes: [change], ready: 1, because };

@@ -315,7 +315,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
   const mind = `Velero has read this backup from its storage. If other clusters write there too, check that it is of this cluster: velero backup describe ${name}`;
   return {
     effect: 'changes',
-    items: [restoreItem(given, name, because, situation)],
+    items: [restoreItem(given, chosen.backup, because, situation)],
     because,
     ...mindOf(chosen.warning, chosen.backup.isFound ? mind : undefined, mixedText(name, seen)),
     ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',

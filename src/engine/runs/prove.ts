@@ -3,6 +3,7 @@ import type { Blobs } from '../../ports/blobs.ts';
 import type { EndangeredClaim, Prover, Recovered } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
 import { fieldOf } from '../../inventory/fields.ts';
+import { backupNotedOn } from '../../inventory/file-restores.ts';
 import { OF_CLAIM } from '../../inventory/persistent-volume.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { labelOf, type ObjectRef } from '../../model/object-ref.ts';
@@ -82,6 +83,9 @@ export async function recoveredIn(
   const setAside = setAsideIn(state);
   const endangered = endangeredIn(state, recovered?.places ?? []);
   const brought = broughtIn(state);
+  const backups = Object.values(state.steps).flatMap((step) =>
+    doneChanges(step).flatMap(({ after }) => backupNotedOn(after)),
+  );
   const [began] = Object.values(state.steps)
     .map(({ startedAt }) => startedAt)
     .toSorted();
@@ -98,6 +102,7 @@ export async function recoveredIn(
       ...(setAside.length > 0 && { setAside }),
       ...(endangered.length > 0 && { endangered }),
       ...(brought.length > 0 && { brought }),
+      ...(backups.length > 0 && { backupEnds: Object.fromEntries(backups) }),
       ...(planning.cluster && { cluster: planning.cluster }),
       ...(planning.contexts && { contexts: planning.contexts }),
       volumesFlags: { target: planning.target, impactAt: planning.impactAt, lostClusters: planning.lostClusters },
