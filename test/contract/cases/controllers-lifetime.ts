@@ -77,6 +77,25 @@ export const collecting: readonly ContractCase[] = [
     },
   },
   {
+    name: 'Foreground: two objects that own and block each other both go',
+    async requests(api) {
+      await family(api, { blockOwnerDeletion: true });
+      const { body } = await api.get(`${api.core}/configmaps/child`, 200, quiet);
+      const back = {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        name: 'child',
+        uid: body.metadata.uid,
+        blockOwnerDeletion: true,
+      };
+      await api.patch('merge', `${api.core}/configmaps/owner`, { metadata: { ownerReferences: [back] } }, 200, quiet);
+      await aWhile();
+      await remove(api, 'owner', 'Foreground');
+      await vanishes(api, `${api.core}/configmaps/owner`);
+      await vanishes(api, `${api.core}/configmaps/child`);
+    },
+  },
+  {
     name: 'Foreground: a dependent that does not block is deleted, and not waited for',
     async requests(api) {
       const reference = await family(api);
