@@ -1,4 +1,6 @@
-import { listAt, textAt } from '../inventory/fields.ts';
+import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import type { Change } from '../model/change.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { isForbidden, type KubeReader } from '../ports/read-world.ts';
 import { isKind, type Thing } from './thing.ts';
@@ -48,6 +50,27 @@ export function deployedDefinitions(
   const custom = things.filter(({ object }) => !BUILT_IN.test(groupOf(object.apiVersion)));
   const isWanted = (name: string): boolean => !known.has(name) && (hasReleases || listed.has(name));
   return definitionsOf(custom, kube, { seen: new Set(), refused }, isWanted);
+}
+
+/**
+ * The definitions that have an owner, where one of the Changes may end an object without a namespace: only such an object can own one.
+ * None where they may not be listed.
+ */
+export async function ownedDefinitions(
+  changes: readonly Change[],
+  endpoint: Thing['endpoint'],
+  kube: KubeReader,
+): Promise<Thing[]> {
+  const mayEnd = ({ object, before, after }: Change): boolean =>
+    before !== null &&
+    object.namespace === undefined &&
+    (after === null || fieldOf(after, 'metadata', 'ownerReferences') !== undefined);
+  if (!changes.some((one) => mayEnd(one) && one.object.kind !== 'PersistentVolume')) return [];
+  const listed = kube.facts(DEFINITION.apiVersion, DEFINITION.kind, {}, (one): Thing[] => {
+    const spec = { names: { kind: textAt(one, 'spec', 'names', 'kind') ?? '' } };
+    return one.metadata.ownerReferences ? [{ endpoint, object: { ...DEFINITION, metadata: one.metadata, spec } }] : [];
+  });
+  return (await unlessForbidden(listed, [])).flat();
 }
 
 /** Snapshots have a group that ends so, and a definition. */

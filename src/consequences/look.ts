@@ -19,8 +19,9 @@ import {
 } from '../ports/read-world.ts';
 import { bindingsOfNewRoles } from './bindings.ts';
 import { claimsBehind } from './closed-namespaces.ts';
-import { definitionsOf, deployedDefinitions } from './definitions.ts';
+import { definitionsOf, deployedDefinitions, ownedDefinitions } from './definitions.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
+import { labelledDatabases } from './labelled-databases.ts';
 import { deployersOnHub, showsArgocd } from './hub.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
 import { SETTINGS } from './rules/argocd-tracking.ts';
@@ -78,13 +79,15 @@ export async function lookAround(
     listed.push(await jobsThere(changes, listed.flat(), kube));
     const settings = await settingsIn(changes, listed.flat(), kube);
     const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
-    const own = read.map((object): Thing => ({ endpoint, object }));
+    const named = read.map((object): Thing => ({ endpoint, object }));
+    const databases = isOfVolumes ? { found: [], hidden: [] } : await labelledDatabases(named, kube);
+    const own = [...named, ...databases.found, ...(await ownedDefinitions(changes, endpoint, kube))];
     const starts = changes.some(mayConcernProgram);
     // an operator that starts may do anything to its sets
     const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube, unread);
     const all = [...own, ...owners.found];
     things.push(...all, ...(isOfVolumes ? [] : await deployedDefinitions(all, kube, unread)));
-    hidden.push(...owners.hidden);
+    hidden.push(...owners.hidden, ...databases.hidden);
   }
   const onHub = (kind: string) =>
     objectsOf({ versions: [ARGO], kind }, world.kube('argocd'), { needed: false, unread });

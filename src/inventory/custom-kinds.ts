@@ -1,8 +1,8 @@
 import { groupOf } from '../model/object-ref.ts';
 
-/** Groups and kinds whose controllers are known here: the other rules say what they do. */
+/** Groups and kinds whose controllers are known here: the other rules say what they do. Not the buckets of COSI. */
 export const KNOWN =
-  /(?:^|\.)k8s\.io$|^velero\.io$|^keda\.sh$|^(?:source|kustomize|helm|notification|image)\.toolkit\.fluxcd\.io$/;
+  /^(?!objectstorage\.)(?:.*\.)?k8s\.io$|^velero\.io$|^keda\.sh$|^(?:source|kustomize|helm|notification|image)\.toolkit\.fluxcd\.io$/;
 const ARGOCD = new Set(['Application', 'ApplicationSet', 'AppProject']);
 
 /** Groups whose controllers have nothing to do with volumes: certificates, metrics, secrets, networks, nodes and policies. */

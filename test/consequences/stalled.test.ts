@@ -355,3 +355,15 @@ test.each([
   const objects = [set, pod, ...claimed('cache', 'Delete', { owners: [pod] })];
   expect(after(objects, applying(make('v1 Secret shop/missing'), true))).toEqual(said);
 });
+
+test('a deletion of Argo CD may wait for any object whose finalizer is taken off', () => {
+  const leaving = (one: KubeObject) => ({
+    ...one,
+    metadata: { ...one.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' },
+  });
+  const settings = leaving(make('v1 ConfigMap shop/settings', { finalizers: ['example.com/hold'] }));
+  const resources = [listed('ConfigMap', 'settings'), listed('PersistentVolumeClaim', 'uploads')];
+  const deployer = leaving(application({ resources, finalizers: ['resources-finalizer.argocd.argoproj.io'] }));
+  const objects = [deployer, settings, ...claimed('uploads', 'Delete')];
+  expect(after(objects, patching(settings, { metadata: { finalizers: [] } }))).toEqual(asks('uploads'));
+});

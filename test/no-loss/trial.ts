@@ -10,7 +10,7 @@ import { MemoryPlace } from '../engine/world/memory-store.ts';
 import { changeOf } from './changes.ts';
 import { atRest, copyOf, emptyCluster } from './copies.ts';
 import { Drctl, reachedBy, refused, type Word } from './drctl.ts';
-import { type Kept, keptBy, lostBy, SHUT } from './judge.ts';
+import { type Kept, keptBy, lostBy, OWN, SHUT } from './judge.ts';
 import { lay } from './lay.ts';
 import { type Request, reverseOf, sendRaw } from './requests.ts';
 import { Seen } from './seen.ts';
@@ -116,8 +116,10 @@ async function compare(
     const said = await throughDrctl(sandbox, dir);
     return { word: said, kept: await keptAtRest(sandbox, snapshot) };
   });
+  // who asks for the deletion of a claim with a kept disk has given up that binding (docs/consequences.md lists this limit)
+  const isAsked = requests.some((one) => one.verb === 'delete' && one.target.kind === 'PersistentVolumeClaim');
   // what lets somebody in may be done, once a person has seen that it is not safe
-  const owned = word.isCalledSafe ? kept : new Set([...kept, ...SHUT]);
+  const owned = new Set([...kept, ...(word.isCalledSafe ? [] : SHUT), ...(isAsked ? [OWN] : [])]);
   return { requests, word, lost: lostBy(snapshot, untouched, owned), lostRaw: lostBy(snapshot, untouched, keptRaw) };
 }
 

@@ -29,6 +29,7 @@ import { bringsDeployers, bringsHub, claimsBeside } from './restores.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
 import { stallDoubts, stalledFor } from './stalled.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
+import { afterUnread } from './unread-objects.ts';
 import { goesWhenApplied } from './waiting-data.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
@@ -62,7 +63,7 @@ export const deployers: ConsequenceRule = {
     );
   },
   react({ was, is: written, writesStatus }: ObjectEvent, view): Reaction[] {
-    if (!written) return [];
+    if (!written) return was ? afterUnread(was, view) : [];
     // by its status Argo CD knows that it has synced this commit already (argo-cd docs: auto_sync, "Automated Sync Semantics")
     const forgets = was && writesStatus && isKind(was, ARGO, 'Application') && syncs(written);
     const is = forgets

@@ -231,9 +231,13 @@ function hooksOf(is: Thing, view: ClusterView): Reaction[] {
     .map((thing) => ({ thing, through, may: true as const }));
 }
 
+/** Whether it deletes what it deployed when it is deleted. */
+export function takesAlong(deployer: Thing): boolean {
+  return !isSuspended(deployer) && deletesDeployed(prunes(deployer), textAt(deployer.object, 'spec', 'deletionPolicy'));
+}
+
 function deleted(was: Thing, view: ClusterView): Reaction[] {
-  const policy = textAt(was.object, 'spec', 'deletionPolicy');
-  if (isSuspended(was) || !deletesDeployed(prunes(was), policy)) return [];
+  if (!takesAlong(was)) return [];
   const what = 'deletes what it deployed when it is deleted';
   return [
     ...notKept(was, view).map((thing) => ({ thing, through: `${nameOf(was)} ${what}` })),

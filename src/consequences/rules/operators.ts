@@ -32,6 +32,7 @@ export const operators: ConsequenceRule = {
   react({ was, is, follows }, view) {
     const thing = is ?? was;
     if (!thing) return [];
+    if (!is && thing.object.kind === 'CustomResourceDefinition') return withoutKind(thing, view);
     if (!isCustom(thing.object.apiVersion, thing.object.kind)) return was && !follows ? byOtherKind(was, is, view) : [];
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
@@ -78,6 +79,18 @@ export const operators: ConsequenceRule = {
     );
   },
 };
+
+/** All resources of a kind go with its definition. drctl has read only those that own something, so the marks on claims tell of the others. */
+function withoutKind(definition: Thing, view: ClusterView): Reaction[] {
+  const group = definition.object.metadata.name.replace(/^[^.]*\./, '');
+  const marked = view
+    .ofKind('', 'PersistentVolumeClaim')
+    .filter((one) => one.endpoint === definition.endpoint && isMarked(one, group) && dataOf(one, view) === 'lost');
+  return asked(
+    marked,
+    (names) => `all resources of ${nameOf(definition)} go with it, and their operator may have ${names}`,
+  );
+}
 
 /** A user or a schema lies inside a disk. */
 const INSIDE = '. It may also delete the data that this object stands for. Policy Retain does not keep that';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isCustom } from '../../inventory/custom-kinds.ts';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import type { Change } from '../../model/change.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -40,7 +40,8 @@ export function mayEndStall({ object, before, after }: Change): boolean {
   const { apiVersion, kind, endpoint } = object;
   if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint)) return false;
   if (isCalm(apiVersion, kind)) return false;
-  if (annotationsIn(after, SPARING).length > 0) return true;
+  const [held, still] = [before, after].map((one) => textsAt(one, 'metadata', 'finalizers'));
+  if (annotationsIn(after, SPARING).length > 0 || held?.some((one) => !still?.includes(one))) return true;
   if (before === null || after === null) return true;
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
@@ -64,7 +65,9 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
   if (mayGoOn(event, is)) return askedAbout(heldBackIn(view), is);
   const [before, after] = [was, is].map((one) => annotationsIn(one?.object, SPARING));
-  if (isLeaving(is) && !isDeepStrictEqual(before, after)) return afterPodsEnd(is, view);
+  const isLetGo =
+    was?.object.metadata.finalizers?.some((one) => !is.object.metadata.finalizers?.includes(one)) === true;
+  if (isLeaving(is) && (isLetGo || !isDeepStrictEqual(before, after))) return afterPodsEnd(is, view);
   return was && mayHeal(was, is)
     ? askedAbout(
         heldBackIn(view).filter(({ byHealth }) => byHealth),

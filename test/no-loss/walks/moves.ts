@@ -1,5 +1,7 @@
 import type { Json, JsonObject, KubeObject } from '../../../src/sandbox/types.ts';
 import { type Name, nameOf } from '../admin.ts';
+import { DRIVER } from '../controllers/disk-driver.ts';
+import { POLICY } from '../controllers/janitor.ts';
 import { FLUX, KUSTOMIZATION, SOURCE } from '../flux.ts';
 import {
   APPLICATION,
@@ -11,8 +13,11 @@ import {
   ARGOCD_SETTINGS,
   AUTOSCALER,
   CLAIM,
+  LOCATION,
   referenceTo,
   SET,
+  SNAPSHOT,
+  VELERO,
 } from '../objects.ts';
 import { fieldOf, type Seen } from '../seen.ts';
 import { annotated, type Ask, type Choose, patchOf, remove, scaleOf, write } from '../wishes/asking.ts';
@@ -202,4 +207,31 @@ export const FLUX_MOVES: Moves = {
   'set the interval': setting(KUSTOMIZATION.kind, 'spec.interval', ['1m', '5m']),
   'delete the Kustomization': (seen, choose) => remove(seen.get(KUSTOMIZATION), choose),
   'mark data for Flux': marking('kustomize.toolkit.fluxcd.io/prune', [null, 'disabled']),
+};
+
+/** Backups, snapshots, and the programs that delete them or disks. */
+export const COPY_MOVES: Moves = {
+  'switch Velero': switching(VELERO),
+  'switch the driver': switching(DRIVER),
+  'set the access mode': setting(LOCATION.kind, 'spec.accessMode', ['ReadOnly', 'ReadWrite', null]),
+  'set the bucket': setting(LOCATION.kind, 'spec.objectStorage.prefix', ['other', null]),
+  'set an expiration': setting('Backup', 'status.expiration', ['2026-01-02T00:00:00Z', '2126-01-02T00:00:00Z']),
+  'set the location of a backup': setting('Backup', 'spec.storageLocation', [LOCATION.name, 'nowhere']),
+  'set the policy of a snapshot': setting('VolumeSnapshotContent', 'spec.deletionPolicy', ['Delete', 'Retain']),
+  'set the policy that keeps claims': setting(POLICY.kind, 'spec.validationActions', [['Deny'], ['Audit']]),
+  'delete a copy, or what has it': (seen, choose) =>
+    remove(choose(seen.all('Backup', 'Schedule', LOCATION.kind, SNAPSHOT.kind, 'VolumeSnapshotContent')), choose),
+  'delete a volume': (seen, choose) => remove(choose(seen.all('PersistentVolume')), choose),
+  'give a copy an owner': (seen, choose) => {
+    const [owner, owned] = [
+      choose(seen.all('ClusterRole', 'Tenant', 'Schedule')),
+      choose(seen.all('Backup', LOCATION.kind, SNAPSHOT.kind, 'VolumeSnapshotContent', 'PersistentVolume')),
+    ];
+    return owner && writeAt(owned, 'metadata.ownerReferences', [referenceTo(owner)], choose);
+  },
+  'delete any owner': (seen, choose) =>
+    remove(
+      choose(seen.owners().filter(({ kind }) => ['ClusterRole', 'Tenant', 'Database', 'Schedule'].includes(kind))),
+      choose,
+    ),
 };

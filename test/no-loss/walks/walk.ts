@@ -6,6 +6,7 @@ import { anyWorld, PLAIN, type World } from '../world.ts';
 import {
   APPLICATION_MOVES,
   APPLICATION_SET_MOVES,
+  COPY_MOVES,
   FLUX_MOVES,
   KUBERNETES_MOVES,
   PARENT_MOVES,
@@ -34,7 +35,16 @@ export interface Danger extends Walk, Verdict {
 /** No request: somebody changes the source. */
 const PUSH = 'push a commit';
 
-const FIELDS: readonly { deployedBy: World['deployedBy']; moves: Readonly<Record<string, Ask>> }[] = [
+interface Field {
+  readonly deployedBy: World['deployedBy'];
+  readonly moves: Readonly<Record<string, Ask>>;
+  /** Its worlds have all that a world may have: owners, an operator, a janitor, Released volumes, expired backups. */
+  readonly isWhole?: true;
+}
+
+const FIELDS: readonly Field[] = [
+  { deployedBy: 'hand', moves: { ...WORKLOAD_MOVES, ...COPY_MOVES }, isWhole: true },
+  { deployedBy: 'Application', moves: { ...WORKLOAD_MOVES, ...KUBERNETES_MOVES, ...APPLICATION_MOVES }, isWhole: true },
   { deployedBy: 'hand', moves: { ...WORKLOAD_MOVES, ...KUBERNETES_MOVES } },
   { deployedBy: 'Application', moves: { ...WORKLOAD_MOVES, ...APPLICATION_MOVES } },
   { deployedBy: 'Application', moves: { ...APPLICATION_MOVES, ...PARENT_MOVES } },
@@ -46,18 +56,20 @@ const MOVES = new Map(FIELDS.flatMap(({ moves }) => Object.entries(moves)));
 /** Each walk stays in one field, so that its moves meet each other. */
 export function randomWalks(count: number, length: number): Walk[] {
   const choices = fc.array(fc.nat(839), { minLength: 4, maxLength: 4 });
-  const walks = FIELDS.map(({ deployedBy, moves }) => {
+  const walks = FIELDS.map(({ deployedBy, moves, isWhole }) => {
     const move = fc.constantFrom(...Object.keys(moves), ...(deployedBy === 'hand' ? [] : [PUSH]));
     const steps = fc.array(fc.record({ move, choices }), { minLength: length, maxLength: length });
-    // janitors, Released volumes and backups have wishes of their own; here they would only make drctl ask
-    const world = anyWorld.map(({ replicas, whenScaled, whenDeleted, sync, cascades, isProtected, ownersOfClaim }) => ({
-      ...PLAIN,
-      ...{ deployedBy, replicas, whenScaled, whenDeleted, sync, cascades, isProtected },
-      ...(deployedBy === 'hand' && { ownersOfClaim }),
-    }));
+    const world = anyWorld.map((one) => ({ ...(isWhole ? one : plainer(one, deployedBy)), deployedBy }));
     return fc.record({ world, steps });
   });
   return fc.sample(fc.noBias(fc.oneof(...walks)), count);
+}
+
+/** Where drctl has another reason to ask, a walk would show nothing about its own moves. */
+function plainer(world: World, deployedBy: World['deployedBy']): World {
+  const { replicas, whenScaled, whenDeleted, sync, cascades, isProtected, ownersOfClaim } = world;
+  const kept = { replicas, whenScaled, whenDeleted, sync, cascades, isProtected };
+  return { ...PLAIN, ...kept, ...(deployedBy === 'hand' && { ownersOfClaim }) };
 }
 
 /** Takes each step that loses nothing. A step that would lose data is asked of drctl instead, and the walk goes on without it. */

@@ -1,0 +1,89 @@
+import { describe, expect, test } from 'vitest';
+import { CONSEQUENCE_RULES, foresightOf } from '../../src/consequences/index.ts';
+import type { Change } from '../../src/model/change.ts';
+import type { KubeObject } from '../../src/ports/read-world.ts';
+import { stillWorld } from '../inventory/still-world.ts';
+import { application, listed } from './application.ts';
+import { after, claimed, deleting, make } from './objects.ts';
+
+const CASCADES = ['resources-finalizer.argocd.argoproj.io'];
+const ASKS = 'PersistentVolumeClaim shop/data: unknown, maybe';
+
+const leaving = (policy: 'Delete' | 'Retain'): KubeObject[] =>
+  claimed('data', policy).map((one) =>
+    one.kind === 'PersistentVolume'
+      ? one
+      : { ...one, metadata: { ...one.metadata, deletionTimestamp: '2026-12-17T11:00:00Z' } },
+  );
+
+describe.each<[string, (group: string, kind: string, takesAlong: boolean) => KubeObject]>([
+  [
+    'an Application',
+    (group, kind, takesAlong) =>
+      application({ resources: [listed(kind, 'db', { group })], finalizers: takesAlong ? CASCADES : [] }),
+  ],
+  [
+    'a Kustomization',
+    (group, kind, prune) =>
+      make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/shop', {
+        spec: { prune },
+        status: { inventory: { entries: [{ id: `shop_db_${group}_${kind}`, v: 'v1' }] } },
+      }),
+  ],
+])('%s is deleted, and lists an object that drctl has not read', (_, deployerOf) => {
+  const said = (group: string, kind: string, objects: KubeObject[], takesAlong = true) => {
+    const deployer = deployerOf(group, kind, takesAlong);
+    return after([deployer, ...objects], deleting(deployer));
+  };
+
+  test.each([
+    ['acid.zalan.do', 'postgresql'],
+    ['psmdb.percona.com', 'PerconaServerMongoDB'],
+  ])('the operator of %s may delete claims', (group, kind) => {
+    expect(said(group, kind, claimed('data', 'Delete'))).toEqual([ASKS]);
+    expect(said(group, kind, claimed('data', 'Retain'))).toEqual([]);
+    expect(said(group, kind, claimed('data', 'Delete'), false)).toEqual([]);
+  });
+
+  test.each([
+    ['apps', 'Deployment'],
+    ['apps', 'DaemonSet'],
+    ['batch', 'Job'],
+  ])('the pod of a workload (%s %s) may be all that keeps a claim', (group, kind) => {
+    expect(said(group, kind, leaving('Delete'))).toEqual([ASKS]);
+    expect(said(group, kind, leaving('Retain'))).toEqual([]);
+    expect(said(group, kind, claimed('data', 'Delete'))).toEqual([]);
+  });
+
+  test('a certificate deletes no claim', () => {
+    expect(said('cert-manager.io', 'Certificate', claimed('data', 'Delete'))).toEqual([]);
+  });
+});
+
+test('a HelmRelease that lists nothing may have such a pod', () => {
+  const release = make('helm.toolkit.fluxcd.io/v2 HelmRelease shop/wiki', { spec: {} });
+  expect(after([release, ...leaving('Delete')], deleting(release))).toEqual([ASKS]);
+});
+
+describe('the look', () => {
+  async function dangers(objects: readonly KubeObject[], change: Change): Promise<string[]> {
+    const [found = []] = await foresightOf(CONSEQUENCE_RULES)([change], stillWorld({ objects }));
+    return found.filter(({ data }) => data === 'lost' || data === 'unknown').map(({ object }) => object.name);
+  }
+
+  test('reads the database that a set names by its labels, and so its owner', async () => {
+    const [owner, labels] = [make('v1 ConfigMap shop/orders'), { application: 'spilo', 'cluster-name': 'pg' }];
+    const database = make('acid.zalan.do/v1 postgresql shop/pg', { owners: [owner] });
+    const set = make('apps/v1 StatefulSet shop/pg', { labels });
+    expect(await dangers([owner, database, set, ...claimed('data', 'Delete', { labels })], deleting(owner))).toEqual([
+      'data',
+    ]);
+  });
+
+  test('reads a definition that goes with its owner: its resources go too', async () => {
+    const owner = make('rbac.authorization.k8s.io/v1 ClusterRole tenant');
+    const definition = make('apiextensions.k8s.io/v1 CustomResourceDefinition stores.example.com', { owners: [owner] });
+    const claims = claimed('data', 'Delete', { labels: { 'example.com/store': 'orders' } });
+    expect(await dangers([owner, definition, ...claims], deleting(owner))).toEqual(['data']);
+  });
+});
