@@ -3,6 +3,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { backupToDelete } from '../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
+import { hasNoBytes } from '../inventory/file-backups.ts';
 import { counted } from '../model/counted.ts';
 import { veleroLabel } from '../model/velero-label.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -120,7 +121,7 @@ function isCompleted({ object }: Thing): boolean {
 }
 
 function foundNothing({ object }: Thing): boolean {
-  return /volume was empty/i.test(textAt(object, 'status', 'message') ?? '');
+  return hasNoBytes(object);
 }
 
 /** What moved a snapshot away is counted by the backup too; what copied files is not. */

@@ -1,5 +1,5 @@
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
-import { textAt } from './fields.ts';
+import { fieldOf, numberAt, textAt } from './fields.ts';
 import { backupEndsIn } from './file-restores.ts';
 import { LATELY, RECENT } from './lately.ts';
 
@@ -57,10 +57,15 @@ function partOf(part: KubeObject, namespace: string): { backup: string; claim: s
   const { labels = {}, annotations = {} } = part.metadata;
   const claim = textAt(part, 'spec', 'sourcePVC') ?? annotations['velero.io/pvc-name'];
   const place = textAt(part, 'spec', 'sourceNamespace') ?? textAt(part, 'spec', 'pod', 'namespace');
-  // Velero completes the copy of an empty folder, and stores nothing (velero: pkg/controller, pod_volume_backup_controller.go)
-  const isEmpty = textAt(part, 'status', 'message')?.startsWith('volume was empty') === true;
   const isWhole = textAt(part, 'status', 'phase') === 'Completed';
   return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty }]
+    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: hasNoBytes(part) }]
     : [];
+}
+
+/** Whether Velero reports no data for this PodVolumeBackup or DataUpload. It completes the copy of an empty folder like any other (fact 86). */
+export function hasNoBytes(part: KubeObject): boolean {
+  const progress = fieldOf(part, 'status', 'progress');
+  const isZero = progress !== undefined && ['totalBytes', 'bytesDone'].every((field) => !numberAt(progress, field));
+  return isZero || /volume was empty/i.test(textAt(part, 'status', 'message') ?? '');
 }

@@ -145,13 +145,15 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
   return `${notes.slice(0, 3).join('')}${notes.length > 3 ? `; the same holds for ${notes.length - 3} more` : ''}`;
 }
 
-/** A restore may leave a volume that is reserved for the claim which it copied. The run has then seen it Available, and the claim was never on it. */
+/** A restore may leave a volume that is reserved for the claim which it copied. The run has then seen it Available, or Bound only since the incident start. */
 export function idleCopies(claims: readonly ClaimFacts[], at: Indexed): { name: string; disk: CloudVolume }[] {
   return claims.flatMap(({ namespace, name, volumeName = '', annotations }) => {
     const pv = REBOUND in annotations && !at.chosen.has(`${namespace}/${name}`) ? at.pvs.get(volumeName) : undefined;
     const disk = pv && at.disks?.get(diskOf(pv));
     if (disk?.snapshotId === undefined || isYoung(pv?.createdAt ?? '', at) || isYoung(disk.createTime, at)) return [];
-    const wasUsed = at.before.get(name)?.some((one) => diskOf(one) === disk.id && one.times?.phase !== 'Available');
+    const wasUsed = at.before
+      .get(name)
+      ?.some((one) => diskOf(one) === disk.id && one.times?.phase !== 'Available' && !one.isBoundSince);
     return wasUsed ? [] : { name, disk };
   });
 }

@@ -109,6 +109,17 @@ describe('the last look at what no step has named', () => {
     ]);
   });
 
+  it.each([
+    [AFTER, '1 on copies'],
+    [BEFORE, 'on their old volumes'],
+  ])('a claim is on an old copy, which was Bound since %s when the run began: %s', async (phaseSince, said) => {
+    const objects = [marked(claim, { annotations: { 'drctl/rebind': 'run-1' } }), volume];
+    const times = { phase: 'Bound', createdAt: BEFORE, phaseSince };
+    const before = [{ name: 'pv-0', handle: 'vol-0', namespace: 'shop', claim: 'data-db-0', times }];
+    const found = await lookWith({ before }, { objects, volumes: [disk('vol-0', { snapshotId: 'snap-1' })] });
+    expect(found.map(({ text }) => text).join()).toContain(said);
+  });
+
   it('counts as lost what is on the other one of two disks that a claim had', async () => {
     const before = ['vol-0', 'vol-1'].map((handle) => ({
       name: handle,

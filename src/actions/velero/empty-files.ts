@@ -11,7 +11,7 @@ export function emptyFilesDoubts(backup: BackupFacts, copied: Pick<Wanted, 'disk
   return [
     {
       guard: { name: 'empty-files', object: name, evidence: digestOf({ name }), overridable: true },
-      because: `backup ${name} has no file of this namespace: Velero found each volume empty`,
+      because: `backup ${name} seems to have no file of this namespace: Velero reports each volume as empty`,
       next: [`look at it: velero backup describe ${name} --details`, 'to take another one: --backup NAME'],
     },
   ];

@@ -22,5 +22,7 @@ it.each([
     status: { phase: 'Completed', completionTimestamp: ENDED },
   };
   const input = { namespace: 'shop', name: 'before-work' };
-  expect(await planIn(veleroBackup, input, { objects: [backup] }, { target: 'home' })).toMatchObject({ effect });
+  const planned = await planIn(veleroBackup, input, { objects: [backup] }, { target: 'home' });
+  expect(planned.effect).toBe(effect);
+  expect(JSON.stringify(planned).includes('NO NEW one is taken')).toBe(effect === 'satisfied');
 });

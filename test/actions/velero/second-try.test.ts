@@ -170,12 +170,14 @@ it.each([
 });
 
 it.each([
-  ['volume was empty so no snapshot was taken', 'blocked'],
-  ['', 'changes'],
-])('the only copy of files in a backup says "%s"', async (message, effect) => {
+  [{ message: 'volume was empty so no snapshot was taken' }, 'blocked'],
+  [{ progress: {} }, 'blocked'],
+  [{ progress: { totalBytes: 5_000, bytesDone: 4_000 } }, 'changes'],
+  [{}, 'changes'],
+])('the only copy of files in a backup says %j', async (said, effect) => {
   const part = velero('PodVolumeBackup', 'hourly-x', {
     spec: { pod: { namespace: 'shop' } },
-    status: { phase: 'Completed', message },
+    status: { phase: 'Completed', ...said },
   });
   const marks = { labels: { 'velero.io/backup-name': 'hourly' }, annotations: { 'velero.io/pvc-name': 'data' } };
   const objects = [...around, { ...part, metadata: { ...part.metadata, ...marks } }];
