@@ -77,7 +77,7 @@ function doubtOf(
   const key = keyOfClaim(claim);
   const describe = withVeleroNamespace(`velero backup describe ${name} --details`, object.metadata.namespace ?? '');
   if (empty.has(key))
-    return `Backup ${name} found claim ${claim.object.metadata.name} empty, and stored nothing of it. Look whether it is empty.`;
+    return `Backup ${name} reports no data of claim ${claim.object.metadata.name}. Look whether the claim is empty.`;
   if (named.has(key) && fieldOf(object, 'spec', 'snapshotMoveData') !== true && lacksVolumes(object))
     return `Backup ${name} has the files, but leaves claims or PersistentVolumes out. A restore from it fails, or its claim stays Pending.`;
   // only the number of its snapshots speaks for this disk, and a policy that drctl does not read chooses the disks (velero docs: resource-filtering)

@@ -82,7 +82,7 @@ export function backupsIn(view: ClusterView, hidden: ReadonlyMap<string, string>
           ...copies,
           at,
           broken: new Set(failing.flatMap((part) => claimIn(part) ?? [])),
-          empty: new Set(own.filter(foundNothing).flatMap((part) => claimIn(part) ?? [])),
+          empty: new Set(own.filter(({ object }) => hasNoBytes(object)).flatMap((part) => claimIn(part) ?? [])),
           countable,
           ...miscountOf(one, copies.unnamed > countable && drivers.size > 1),
           failed: failedIn(one),
@@ -118,10 +118,6 @@ function isToBeDeleted({ object: { metadata } }: Thing, view: ClusterView): bool
 
 function isCompleted({ object }: Thing): boolean {
   return textAt(object, 'status', 'phase') === 'Completed';
-}
-
-function foundNothing({ object }: Thing): boolean {
-  return hasNoBytes(object);
 }
 
 /** What moved a snapshot away is counted by the backup too; what copied files is not. */

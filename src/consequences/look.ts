@@ -79,9 +79,9 @@ export async function lookAround(
     listed.push(await jobsThere(changes, listed.flat(), kube));
     const settings = await settingsIn(changes, listed.flat(), kube);
     const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
-    const named = read.map((object): Thing => ({ endpoint, object }));
-    const databases = isOfVolumes ? { found: [], hidden: [] } : await labelledDatabases(named, kube);
-    const own = [...named, ...databases.found, ...(await ownedDefinitions(changes, endpoint, kube))];
+    const there = read.map((object): Thing => ({ endpoint, object }));
+    const databases = await labelledDatabases(there, changes, kube);
+    const own = [...there, ...databases.found, ...(await ownedDefinitions(changes, endpoint, kube))];
     const starts = changes.some(mayConcernProgram);
     // an operator that starts may do anything to its sets
     const owners = await ownersOf(starts ? own : own.filter(heldByOwnerAmong(own)), own, kube, unread);

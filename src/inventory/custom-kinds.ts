@@ -1,6 +1,6 @@
 import { groupOf } from '../model/object-ref.ts';
 
-/** Groups and kinds whose controllers are known here: the other rules say what they do. Not the buckets of COSI. */
+/** Groups and kinds whose controllers are known here: the other rules say what they do. The group of COSI is left out: its drivers delete buckets. */
 export const KNOWN =
   /^(?!objectstorage\.)(?:.*\.)?k8s\.io$|^velero\.io$|^keda\.sh$|^(?:source|kustomize|helm|notification|image)\.toolkit\.fluxcd\.io$/;
 const ARGOCD = new Set(['Application', 'ApplicationSet', 'AppProject']);

@@ -11,17 +11,23 @@ export const FILE_BACKUP_KINDS = [
   { versions: ['velero.io/v2alpha1'], kind: 'DataUpload' },
 ] as const;
 
+interface Among {
+  readonly only?: (typeof FILE_BACKUP_KINDS)[number]['kind'];
+  /** Leaves out a copy for which Velero reports no bytes. It may still have files, so only who relies on a copy asks for this. */
+  readonly withBytes?: boolean;
+}
+
 /** A Backup does not count its copies of files: pods ask for them by an annotation (velero docs: file-system-backup, opt-in). */
 export async function copiedFiles(
   namespace: string,
   kube: KubeReader,
-  only?: (typeof FILE_BACKUP_KINDS)[number]['kind'],
+  { only, withBytes = false }: Among = {},
 ): Promise<CopiedFiles> {
   const found = FILE_BACKUP_KINDS.filter(({ kind }) => kind === (only ?? kind)).map(
     async ({ versions: [apiVersion], kind }) =>
       (await kube.resource(apiVersion, kind)) === undefined
         ? []
-        : kube.facts(apiVersion, kind, {}, (one) => partOf(one, namespace)),
+        : kube.facts(apiVersion, kind, {}, (one) => partOf(one, namespace, withBytes ? hasNoBytes : wasEmpty)),
   );
   const parts = (await Promise.all(found)).flat(2);
   return new Map(
@@ -53,13 +59,17 @@ export async function lastFileBackups(
   return recent.flatMap(({ backup, names, time }) => [...names].map((claim) => ({ claim, backup, time })));
 }
 
-function partOf(part: KubeObject, namespace: string): { backup: string; claim: string; isEmpty: boolean }[] {
+function partOf(
+  part: KubeObject,
+  namespace: string,
+  isEmpty: typeof wasEmpty,
+): { backup: string; claim: string; isEmpty: boolean }[] {
   const { labels = {}, annotations = {} } = part.metadata;
   const claim = textAt(part, 'spec', 'sourcePVC') ?? annotations['velero.io/pvc-name'];
   const place = textAt(part, 'spec', 'sourceNamespace') ?? textAt(part, 'spec', 'pod', 'namespace');
   const isWhole = textAt(part, 'status', 'phase') === 'Completed';
   return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: hasNoBytes(part) }]
+    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: isEmpty(part) }]
     : [];
 }
 
@@ -67,5 +77,9 @@ function partOf(part: KubeObject, namespace: string): { backup: string; claim: s
 export function hasNoBytes(part: KubeObject): boolean {
   const progress = fieldOf(part, 'status', 'progress');
   const isZero = progress !== undefined && ['totalBytes', 'bytesDone'].every((field) => !numberAt(progress, field));
-  return isZero || /volume was empty/i.test(textAt(part, 'status', 'message') ?? '');
+  return isZero || wasEmpty(part);
+}
+
+function wasEmpty(part: KubeObject): boolean {
+  return /volume was empty/i.test(textAt(part, 'status', 'message') ?? '');
 }

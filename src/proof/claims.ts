@@ -44,7 +44,7 @@ export function claimFindings(ground: Ground): Finding[] {
   const onOld = used.filter((_, at) => found[at]?.text === OLD);
   const [unknown, copies] = [ofUnknownAge(onOld, indexed).length, idleCopies(onOld, indexed).length];
   const others = [
-    ...(copies > 0 ? [`${copies} on copies`] : []),
+    ...(copies > 0 ? [`${copies} on disks that were once made from snapshots`] : []),
     ...(unknown > 0 ? [`${unknown} on volumes of unknown age, which a person has chosen`] : []),
     ...(restored > 0 ? [`${restored} restored from a backup`] : []),
     ...(cloned > 0 ? [`${cloned} on clones, which a person has chosen`] : []),

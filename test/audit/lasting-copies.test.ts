@@ -96,7 +96,7 @@ describe('a copy needs a sign that it outlives the namespace', () => {
       status: { phase: 'Completed', message: 'volume was empty so no snapshot was taken' },
     });
     expect(await found(...disk('shop/a'), backup('all', [], {}), files)).toEqual([
-      expect.stringMatching(/^warning: .*found claim a empty/),
+      expect.stringMatching(/^warning: .*reports no data of claim a/),
     ]);
   });
 

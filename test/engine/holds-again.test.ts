@@ -72,3 +72,46 @@ test('another step that is done again leaves an ended hold alone', async () => {
   await bench.resume({ script: YES });
   expect(writers(bench).slice(3, 4)).toEqual(['data']);
 });
+
+const warnings = (bench: Bench): string[] =>
+  (bench.place.runs.get('run-1')?.lines ?? []).flatMap(({ event }) =>
+    event.type === 'step.noticed' ? event.because : [],
+  );
+
+test('nothing is stopped for a step that a person leaves out now', async () => {
+  const bench = await lostAgain();
+  await bench.resume({ skip: { data: 'not needed' }, script: YES });
+  expect([writers(bench).filter((one) => one === 'stop').length, warnings(bench)]).toEqual([1, []]);
+});
+
+test.each<[string, Record<string, StepLike>, Record<string, string>, Record<string, string>]>([
+  ['its end is left out now', {}, {}, { start: 'by hand' }],
+  ['its end was left out', {}, { start: 'by hand' }, {}],
+  ['its end has a condition that does not hold', { start: { ...sets({ door: 'open' }), when: 'false' } }, {}, {}],
+  ['a person, and no step, has taken it back', { start: sets({}) }, {}, {}],
+])('a hold is not repeated, and the run warns, where %s', async (_, more, before, now) => {
+  const bench = await lostAgain(more, before);
+  bench.world.set('door', { first: 'open' });
+  await bench.resume({ skip: now, script: YES });
+  expect(doorOf(bench)).toBe('open');
+  expect(warnings(bench)).toEqual([expect.stringMatching(/^NOT REPEATED/)]);
+});
+
+test('the run pauses where the data goes only after it has passed the hold, and the resume begins with the hold', async () => {
+  const stop = { ...sets({ door: 'shut' }), until: 'start' };
+  const data = { ...sets({ data: 'old' }), uses: 'toy/bring' };
+  const steps = { stop, other: sets({ other: 'on' }), data, start: sets({ door: 'open' }), last: { gate } };
+  const bench = new Bench(runbookOf({ p: steps }));
+  for (const box of ['door', 'data', 'other']) bench.world.set(box, {});
+  await bench.run({ script: answers({ 'last:confirm': 'nobody' }) });
+  bench.world.set('other', { first: 'off' });
+  const paused = await bench.resume({
+    script: (question) => {
+      bench.world.set('data', { first: 'empty' });
+      return YES(question);
+    },
+  });
+  expect(paused.exit).toBe('paused');
+  await bench.resume({ script: YES });
+  expect(writers(bench).slice(4, 8)).toEqual(['other', 'stop', 'data', 'start']);
+});

@@ -110,7 +110,7 @@ describe('the last look at what no step has named', () => {
   });
 
   it.each([
-    [AFTER, '1 on copies'],
+    [AFTER, '1 on disks that were once made from snapshots'],
     [BEFORE, 'on their old volumes'],
   ])('a claim is on an old copy, which was Bound since %s when the run began: %s', async (phaseSince, said) => {
     const objects = [marked(claim, { annotations: { 'drctl/rebind': 'run-1' } }), volume];

@@ -229,13 +229,13 @@ function following(
       ['take another copy of them (ebs/snapshot, a file-system backup), or say snapshotVolumes: false'],
     );
   // without an incident start, nothing else tells of a backup that an earlier run has made under this name
-  const isEarlier = situation.impactAt === undefined && (situation.done?.().length ?? 0) === 0;
+  const isOfEarlierRun = situation.impactAt === undefined && (situation.done?.().length ?? 0) === 0;
   const mind = `backup ${name} was there already, so NO NEW one is taken. It was begun ${textAt(backup, 'status', 'startTimestamp') ?? 'at an unknown time'}. For a new one, give the step another "name"`;
   if (phase === 'Completed' && backup.metadata.deletionTimestamp === undefined)
     return {
       effect: 'satisfied',
       because: `backup ${name} is Completed: ${contentsOf(backup)}`,
-      ...(isEarlier && { mind }),
+      ...(isOfEarlierRun && { mind }),
     };
   const value = numberAt(backup, 'status', 'progress', 'itemsBackedUp') ?? 0;
   const total = numberAt(backup, 'status', 'progress', 'totalItems');

@@ -38,7 +38,7 @@ export async function exposedBy(
   const { namespace } = given;
   const kube = world.kube(situation.endpoint);
   const files = bringsPods(given)
-    ? await copiedFiles(namespace, kube, 'PodVolumeBackup')
+    ? await copiedFiles(namespace, kube, { only: 'PodVolumeBackup' })
     : new Map<string, Set<string>>();
   const live = files.size === 0 ? [] : await kube.facts('v1', 'PersistentVolumeClaim', { namespace }, claimFactsOf);
   const reserved = pvs.flatMap(({ phase, claim }) =>

@@ -155,8 +155,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const owned = brings ? await snapshotsOfAnyCluster(given.namespace, volumes, world, situation) : [];
   const copied = brings && {
     disks: await copiedDisks(given.namespace, backups, world, owned),
-    files: await copiedFiles(given.namespace, kube),
-    ofPods: bringsPods(given) ? new Map() : await copiedFiles(given.namespace, kube, 'PodVolumeBackup'),
+    files: await copiedFiles(given.namespace, kube, { withBytes: true }),
+    ofPods: bringsPods(given) ? new Map() : await copiedFiles(given.namespace, kube, { only: 'PodVolumeBackup' }),
     left: snapshotsLeft(taken),
   };
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];

@@ -101,7 +101,7 @@ function setMadeAnew({ was, orphans }: ObjectEvent & { readonly was: Thing }, vi
   const [claim, ...more] = claimsOutside(was, 0, view).filter((one) => goes(one) && dataOf(one, view) === 'kept');
   if (!claim) return [];
   const claims = `${nameOf(claim)}${more.length === 0 ? '' : ` and ${more.length} more`}`;
-  const through = `${nameOf(was)} goes with ${claims}, and this makes it anew on new, empty volumes. The old ones are kept: pv/rebind gives them back`;
+  const through = `${nameOf(was)} takes ${claims} along, and this makes the set anew on new, empty volumes. The old ones are kept: pv/rebind gives them back`;
   return remakersOf(was, {}, view).map((maker) => empty(maker, through));
 }
 

@@ -40,14 +40,18 @@ export function mayEndStall({ object, before, after }: Change): boolean {
   const { apiVersion, kind, endpoint } = object;
   if (apiVersion === undefined || !['cluster', 'argocd'].includes(endpoint)) return false;
   if (isCalm(apiVersion, kind)) return false;
-  const [held, still] = [before, after].map((one) => textsAt(one, 'metadata', 'finalizers'));
-  if (annotationsIn(after, SPARING).length > 0 || held?.some((one) => !still?.includes(one))) return true;
+  if (annotationsIn(after, SPARING).length > 0 || losesFinalizer(before, after)) return true;
   if (before === null || after === null) return true;
   // a workload that is written is looked at because it may end pods
   if (!isJsonObject(after) || ROLLED_OUT.has(kind) || isCustom(apiVersion, kind)) return false;
   if (kind === 'PersistentVolume') return isJsonObject(after['spec']) && 'claimRef' in after['spec'];
   if (kind === 'Pod' && TIES_OF_POD.some((field) => fieldOf(after, 'metadata', field) !== undefined)) return true;
   return Object.keys(after).some((field) => field !== 'metadata') || annotationsIn(after, ORDERS).length > 0;
+}
+
+function losesFinalizer(before: unknown, after: unknown): boolean {
+  const kept = textsAt(after, 'metadata', 'finalizers');
+  return textsAt(before, 'metadata', 'finalizers').some((one) => !kept.includes(one));
 }
 
 function annotationsIn(object: unknown, keys: RegExp): unknown[] {
@@ -65,9 +69,8 @@ export function afterStall(event: ObjectEvent, view: ClusterView): Reaction[] {
     return was && !follows && !isCalm(was.object.apiVersion, was.object.kind) ? askedAbout(heldBackIn(view), was) : [];
   if (mayGoOn(event, is)) return askedAbout(heldBackIn(view), is);
   const [before, after] = [was, is].map((one) => annotationsIn(one?.object, SPARING));
-  const isLetGo =
-    was?.object.metadata.finalizers?.some((one) => !is.object.metadata.finalizers?.includes(one)) === true;
-  if (isLeaving(is) && (isLetGo || !isDeepStrictEqual(before, after))) return afterPodsEnd(is, view);
+  if (isLeaving(is) && (losesFinalizer(was?.object, is.object) || !isDeepStrictEqual(before, after)))
+    return afterPodsEnd(is, view);
   return was && mayHeal(was, is)
     ? askedAbout(
         heldBackIn(view).filter(({ byHealth }) => byHealth),

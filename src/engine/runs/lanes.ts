@@ -8,6 +8,7 @@ import { type Instance, instancesOf, leftOutBecause } from '../planning/environm
 import { actionOf, isProtecting, isProtection } from '../planning/look.ts';
 import { inOrderOfNeeds } from '../planning/plan.ts';
 import { runStep } from '../steps/step.ts';
+import { markHoldsAgain } from './holds-again.ts';
 import { findRegressed, isOutdated } from './regressed.ts';
 
 /** The work of one phase. */
@@ -181,9 +182,9 @@ export async function beginInTurn(
 async function runInstance(instance: Instance, context: RunContext): Promise<boolean> {
   if (context.drain.active) return false;
   const again = isOutdated(instance, context) ? await findRegressed(context, [instance]) : [];
-  const hold = again.find(({ id, step }) => id !== instance.id && step.until !== undefined);
+  const [hold] = await markHoldsAgain(again, context);
   if (hold) {
-    // its lane is over, and the next resume begins there
+    // this process has passed the hold already, so only a resume can do it first
     const because = `"${instance.step.title}" has to be done again, and "${hold.step.title}" before it. Resume the run`;
     context.drain.start({ is: 'paused', because }, instance.id);
   }

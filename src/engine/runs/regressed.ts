@@ -4,13 +4,13 @@ import { UNDONE } from '../../model/journal.ts';
 import { changesOf } from '../../model/plan.ts';
 import type { Step } from '../../model/runbook.ts';
 import { isEditedSince } from '../../journal/edits.ts';
-import { hasEnded, type StepState } from '../../journal/fold.ts';
+import { hasEnded } from '../../journal/fold.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
 import { actionOf, lookAt, plannedStepOf, touchesOf } from '../planning/look.ts';
 import { writeSameField } from '../planning/same-field.ts';
 import { stepsBefore } from '../planning/steps-before.ts';
-import { endsOf, isHoldOver, ITS_TURN } from '../steps/hold-span.ts';
+import { wasDone } from '../steps/hold-span.ts';
 import { dataPlacedAt, outdatedTasks } from '../steps/outdated-tasks.ts';
 import { tellNewLoss, tellNews } from '../steps/news.ts';
 import { runStep } from '../steps/step.ts';
@@ -25,45 +25,10 @@ export async function findRegressed(context: RunContext, among = endedInstances(
     if (!wasDone(context.recorder.state.steps[instance.id])) continue;
     const edit = editOf(instance, context);
     const need = instance.step.until === undefined ? await needOf(instance, edit, env, context) : undefined;
-    if (need === undefined) {
-      if (edit === 'too late') await tellOfEdit(instance, context);
-      continue;
-    }
-    found.push(await regress(instance, need, context));
-    if (!need.startsWith(CHECK)) found.push(...(await renewHolds(instance, context)));
+    if (need !== undefined) found.push(await regress(instance, need, context));
+    else if (edit === 'too late') await tellOfEdit(instance, context);
   }
   return found;
-}
-
-/**
- * The runbook wants these holds while the step puts data in place, and later steps have ended them. So each is done again, and so is the step
- * that ends it. Returns both.
- */
-async function renewHolds({ step }: Instance, context: RunContext): Promise<Instance[]> {
-  const { runbook, recorder, planning } = context;
-  if (actionOf(planning.catalogue, step.uses).recovers === undefined) return [];
-  const [before, ended] = [stepsBefore(step, runbook.phases), endedInstances(context)];
-  const renewed: Instance[] = [];
-  for (const hold of ended) {
-    const end = runbook.phases.flatMap(({ steps }) => steps).find(({ id }) => id === hold.step.until);
-    if (!end || !before.has(hold.step.id) || !stepsBefore(end, runbook.phases).has(step.id)) continue;
-    const state = recorder.state.steps[hold.id];
-    if (!wasDone(state) || state.regressed !== undefined || !isHoldOver(hold, recorder.state)) continue;
-    // a step that was left out, or whose command must not run twice, could not end the hold again
-    const isRepeatable = actionOf(planning.catalogue, end.uses).kind !== 'once';
-    if (!isRepeatable || endsOf(hold, recorder.state).some((one) => hasEnded(one) && !wasDone(one))) continue;
-    if ((await lookAt(hold, context.environment(), planning)).found.effect === 'satisfied') continue;
-    // the end first: a run that is killed between the two must not keep a hold that nothing ends
-    for (const one of ended.filter((each) => each.step.id === end.id && !renewed.includes(each)))
-      renewed.push(await regress(one, `${ITS_TURN}, after "${hold.step.title}"`, context));
-    renewed.push(await regress(hold, `${ITS_TURN}, before "${step.title}"`, context));
-  }
-  return renewed;
-}
-
-/** It has ended, and was neither left out nor accepted as it was. */
-function wasDone(state: StepState | undefined): state is StepState {
-  return (state?.end === 'done' || state?.end === 'satisfied') && state.when;
 }
 
 /** What a step that has ended needs now, as words after "needs". Undefined: nothing. */
@@ -101,14 +66,15 @@ async function needOf(
   // later steps have followed a choice, so its step is not begun again
   const isCheck = (step.verify.length > 0 || step.gate?.at === 'after' || onlyLooks) && !step.gate?.choose;
   if (!isCheck || changes.length > 0) return undefined;
-  // what a check has seen says nothing of data that came after it, as after a corrected `--choose`
-  if (isOnOtherData) return `${CHECK}: an earlier step has put other data in place`;
-  return edit === 'followed' ? `${CHECK}: it was edited` : undefined;
+  if (isOnOtherData) return CHECK_AGAIN;
+  return edit === 'followed' ? 'its check again: it was edited' : undefined;
 }
 
-const CHECK = 'its check again';
+/** What a check has seen says nothing of data that came after it, as after a corrected `--choose`. */
+const CHECK_AGAIN = 'its check again: an earlier step has put other data in place';
 
-async function regress(instance: Instance, because: string, { host, recorder }: RunContext): Promise<Instance> {
+/** Marks a step that has ended to be done again. `because` are words after "needs". */
+export async function regress(instance: Instance, because: string, { host, recorder }: RunContext): Promise<Instance> {
   const step = instance.id;
   // if a person has undone the step, the journal keeps that as the reason
   const isUndone = recorder.state.steps[step]?.regressed === UNDONE;
@@ -143,7 +109,7 @@ async function tellOfCommand(instance: Instance, context: RunContext): Promise<v
   await warn(news, instance.id, context);
 }
 
-function warn(news: string, step: string, context: RunContext): Promise<void> {
+export function warn(news: string, step: string, context: RunContext): Promise<void> {
   return tellNews({ effect: 'satisfied', because: '', news: [news] }, step, context);
 }
 
@@ -184,7 +150,7 @@ export function isOutdated(
 }
 
 /** Whether a later step of this run has written the same field since: to start what a step stopped is no reason to stop it again. */
-function isTakenFurther(wanted: Change, { id, step }: Instance, { recorder, runbook }: RunContext): boolean {
+export function isTakenFurther(wanted: Change, { id, step }: Instance, { recorder, runbook }: RunContext): boolean {
   // an earlier step that was done again is no later one
   const before = stepsBefore(step, runbook.phases);
   const { steps } = recorder.state;

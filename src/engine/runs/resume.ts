@@ -24,7 +24,8 @@ import { stopsWriters } from '../planning/look.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
 import { onlyProtects } from './lanes.ts';
 import { hasOnlyProtected } from './protect-first.ts';
-import { isHoldOver } from '../steps/hold-span.ts';
+import { isHoldOver, wasDone } from '../steps/hold-span.ts';
+import { markHoldsAgain } from './holds-again.ts';
 import { endedInstances, findRegressed } from './regressed.ts';
 import { approve, begunAtAll, driverWordOf, planInRun, protectFirst } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
@@ -108,7 +109,7 @@ async function prepare(context: RunContext, request: ResumeRequest): Promise<End
   if (begunAtAll(context.recorder.state)) await context.lease.hold();
   await holdsFirst(context);
   if (!(await waitForOldWrites(context))) return endingNow(context, false);
-  await findRegressed(context);
+  await markHoldsAgain(await findRegressed(context), context);
   tellOfTasks(context);
   tellOfApproved(context);
   return plan && !context.drain.active ? protectFirst(plan, context, request) : undefined;
@@ -203,10 +204,9 @@ async function holdsFirst(context: RunContext): Promise<void> {
   for (const answered of state.answers)
     if (answered.kind === 'hold' && answered.answer.value === 'go-on') context.holds.giveUp(answered.step ?? '');
   for (const instance of endedInstances(context)) {
-    const { end, when } = state.steps[instance.id] ?? {};
     if (instance.step.until === undefined || isHoldOver(instance, state)) continue;
     // What was left out, by a person or by its condition, or accepted as it was, is not held.
-    if (when === true && (end === 'done' || end === 'satisfied')) context.holds.begin(instance);
+    if (wasDone(state.steps[instance.id])) context.holds.begin(instance);
   }
   await keepHolds(context);
 }

@@ -15,7 +15,6 @@ import { sameEffect, type Verdict } from '../planning/cover.ts';
 import { unknownText } from '../planning/foreseen.ts';
 import { refusalOf } from '../questions/standing-answers.ts';
 import { endStep } from './end-step.ts';
-import { ITS_TURN } from './hold-span.ts';
 import type { StepLoop } from './step-loop.ts';
 import { doneChangesOf, verdictOn } from './verdict.ts';
 
@@ -138,13 +137,11 @@ function regressedText(planned: PlannedStep, because: string | undefined, back: 
   const why =
     because === UNDONE
       ? 'and then undone by drctl undo'
-      : because?.startsWith(ITS_TURN)
-        ? `and the run needs it again${because.slice(ITS_TURN.length)}`
-        : `and something has changed since: by a later step, a person, a program such as Argo CD, an edit, or --choose${back}`;
+      : 'and something has changed since: by a later step, a person, a program such as Argo CD, an edit, or --choose';
   const changes = changesOf(planned);
   const [first] = changes;
   const where = first ? `${changes.length > 1 ? ', the first' : ''} of ${labelOf(first.object)}` : '';
-  return `${planned.title}: this was done, ${why}. Do it again (${counted(changes.length, 'change')}${where})?`;
+  return `${planned.title}: this was done, ${why}${because === UNDONE ? '' : back}. Do it again (${counted(changes.length, 'change')}${where})?`;
 }
 
 function movedText(planned: PlannedStep, verdict: Verdict, chosen: Chosen | undefined, wasShown: boolean): string {

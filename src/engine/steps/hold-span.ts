@@ -1,18 +1,20 @@
 import { hasEnded, type RunState, type StepState } from '../../journal/fold.ts';
 import { baseOf, type Instance } from '../planning/environment.ts';
 
-/** The step at which a hold ends, and its instances, as far as they have begun. */
-export function endsOf({ step }: Instance, { steps }: Pick<RunState, 'steps'>): StepState[] {
-  return Object.values(steps).filter(({ id }) => baseOf(id) === step.until);
+/** It has ended, and was neither left out nor accepted as it was. */
+export function wasDone(state: StepState | undefined): state is StepState {
+  return (state?.end === 'done' || state?.end === 'satisfied') && state.when;
 }
 
-/** Whether the step that ends a hold has begun since the hold was last set up. */
+/** The step at which a hold ends, or its instances, as far as they have begun. */
+export function endsOf({ step }: Instance, { steps }: Pick<RunState, 'steps'>): StepState[] {
+  return Object.values(steps).filter(({ id, keys = [] }) => baseOf(id) === step.until && keys.length === 0);
+}
+
+/** A hold is over once the step that ends it has begun. It holds again if it was done again, and that step waits to be done again too. */
 export function isHoldOver(hold: Instance, state: Pick<RunState, 'steps'>): boolean {
   const since = state.steps[hold.id]?.endedSeq ?? 0;
-  return endsOf(hold, state).some(
-    (one) => !hasEnded(one) || Math.max(one.endedSeq ?? 0, one.changes.at(-1)?.seq ?? 0) > since,
-  );
+  const waits = (end: StepState): boolean =>
+    hasEnded(end) && end.regressed !== undefined && Math.max(end.endedSeq ?? 0, end.changes.at(-1)?.seq ?? 0) < since;
+  return !endsOf(hold, state).every(waits);
 }
-
-/** How the reason begins where a hold, or the step that ends it, is done again because of another step. */
-export const ITS_TURN = 'its turn again';

@@ -211,3 +211,16 @@ it.each([
     expect(JSON.stringify(planned).includes('kubectl patch pv pv-0')).toBe(policy === 'Delete');
   },
 );
+
+it('a copy of files for which Velero reports no bytes may still be written over a claim', async () => {
+  const part = velero('PodVolumeBackup', 'hourly-x', {
+    spec: { pod: { namespace: 'shop' } },
+    status: { phase: 'Completed', progress: {} },
+  });
+  const marks = { labels: { 'velero.io/backup-name': 'hourly' }, annotations: { 'velero.io/pvc-name': 'db' } };
+  const live = [claimObject({ name: 'db', volumeName: 'pv-0' }), pvObject({ claim: 'shop/db', phase: 'Bound' })];
+  const objects = [...around, ...live, { ...part, metadata: { ...part.metadata, ...marks } }];
+  const input = { namespace: 'shop', expect: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' }] };
+  const planned = await planIn(veleroRestore, input, { objects, volumes: [ec2Volume()] }, situation);
+  expect(blockedBecause(planned)).toContain('would write these old files over');
+});
