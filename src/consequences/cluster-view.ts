@@ -37,6 +37,8 @@ export class ClusterView {
   readonly #terminating = new Set<string>();
   readonly #uids = new Map<string, string>();
   readonly #mayBeGone = new Set<string>();
+  readonly #later = new Map<string, Thing>();
+  readonly #wanted = new Map<string, Thing>();
   readonly #pods: ReadonlyMap<string | undefined, Thing>;
   readonly hidden: readonly HiddenOwner[];
   readonly closed: ReadonlySet<string>;
@@ -103,6 +105,21 @@ export class ClusterView {
   /** The same object as it is now. */
   find(thing: Thing): Thing | undefined {
     return this.#things.get(keyOf(thing));
+  }
+
+  /** An object that is known by kind and name, and is not in the view: whole if it was read since, else as it is. That notes the wish to read it. */
+  readLater(named: Thing): Thing {
+    const known = this.#later.get(keyOf(named));
+    if (!known) this.#wanted.set(keyOf(named), named);
+    return known ?? named;
+  }
+
+  /** Reads what `readLater` was asked for. Returns whether there was anything. */
+  async readWanted(read: (named: Thing) => Promise<Thing>): Promise<boolean> {
+    const wanted = [...this.#wanted];
+    this.#wanted.clear();
+    await Promise.all(wanted.map(async ([key, named]) => this.#later.set(key, await read(named))));
+    return wanted.length > 0;
   }
 
   hasUid(uid: string): boolean {

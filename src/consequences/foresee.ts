@@ -3,13 +3,13 @@ import { basisOf } from '../inventory/commits.ts';
 import type { Change, Consequence } from '../model/change.ts';
 import { labelOf } from '../model/object-ref.ts';
 import type { Foreseen, Foresight } from '../ports/foresight.ts';
-import { targetTime } from '../ports/read-world.ts';
+import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { awakenedBy, idlePrograms } from './awakened.ts';
 import { doubtsWhereClosed } from './closed-namespaces.ts';
 import { ClusterView } from './cluster-view.ts';
 import { dataOf, whyRetainMayEnd } from './data.ts';
 import { eventOf } from './event-of.ts';
-import { lookAround } from './look.ts';
+import { listedReader, lookAround } from './look.ts';
 import { madeBySets } from './made-by-sets.ts';
 import { onlyStops } from './only-stops.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from './rule.ts';
@@ -29,8 +29,28 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
       idle.length > 0 || concerned.some((change) => rules.some((rule) => rule.alone !== true && rule.concerns(change)));
     const view = mustLook ? await lookAround(concerned, world, cluster) : new ClusterView({ now: targetTime(world) });
     for (const program of idle) view.put(program);
+    if (mustLook) await readListed(concerned, view, rules, world);
     return isAtOnce ? consequencesAtOnce(view, changes, rules) : inSlices(view, changes, rules);
   };
+}
+
+/** A deployer may go with an object that another one lists. Longer chains are judged by names. */
+const ROUNDS = 3;
+
+/** Only the rules can tell which deployers would delete something. So the Changes are tried, and what those deployers list is read. */
+async function readListed(
+  changes: readonly Change[],
+  view: ClusterView,
+  rules: readonly ConsequenceRule[],
+  world: ReadWorld,
+): Promise<void> {
+  // volumes and claims come by the thousand, and no deployer goes with one
+  const others = changes.filter(({ object }) => !object.kind.startsWith('PersistentVolume'));
+  const read = listedReader(world);
+  for (let round = 0; round < ROUNDS; round += 1) {
+    await inSlices(view, others, rules, 'tried');
+    if (!(await view.readWanted(read))) return;
+  }
 }
 
 const SLICE = 250;
@@ -130,7 +150,7 @@ function played(
     const before = gone.get(reaction.thing.object);
     // An object that is surely deleted needs no second reason. One that may be deleted can also stay, and lose its data in another way.
     if (before && (!before.may || reaction.data === undefined)) return;
-    consequences.push(consequenceOf(reaction, { may, guess }, view));
+    if (!reaction.isUnsaid) consequences.push(consequenceOf(reaction, { may, guess }, view));
     if (!deletes || before || reaction.isLast) return;
     gone.set(reaction.thing.object, { thing: reaction.thing, may });
     if (view.find(reaction.thing)) dropped.add(reaction.thing);

@@ -28,6 +28,7 @@ import { SETTINGS } from './rules/argocd-tracking.ts';
 import { placesOfClaims } from './rules/claim-makers.ts';
 import { FREE, LOOSE_DISK } from './rules/empty-volumes.ts';
 import { isCustom } from '../inventory/custom-kinds.ts';
+import { ifSeen } from '../inventory/unless-forbidden.ts';
 import { unlessNoCloud } from '../inventory/unless-no-cloud.ts';
 import { groupsOf, mayStart, templateOf } from './rules/started.ts';
 import { jobsThere, waitingTasks } from './waiting-tasks.ts';
@@ -208,6 +209,23 @@ async function writtenIn(changes: readonly Change[], kube: KubeReader): Promise<
     ),
   );
   return (await Promise.all(found)).filter((one) => one !== undefined);
+}
+
+/** Reads an object that a deployer lists, if its kind tells the rules more than its name does. Gives the name back where it cannot. */
+export function listedReader(world: ReadWorld): (named: Thing) => Promise<Thing> {
+  const limit = pLimit(AT_ONCE);
+  return async ({ endpoint, object }) => {
+    const { apiVersion, kind, metadata } = object;
+    const isWanted = isCustom(apiVersion, kind) || READ_WHEN_WRITTEN.has(kind);
+    const name = {
+      apiVersion,
+      kind,
+      name: metadata.name,
+      ...(metadata.namespace !== undefined && { namespace: metadata.namespace }),
+    };
+    const live = isWanted ? await limit(() => ifSeen(world.kube(endpoint).get(name))) : undefined;
+    return { endpoint, object: live ?? object };
+  };
 }
 
 /** They say how Argo CD knows its own objects. They lie beside its Applications. */

@@ -31,6 +31,8 @@ export interface Reaction {
   readonly guess?: true;
   /** The other rules are not told of this deletion. Its cause is a change in Git, so they would judge it by objects that are out of date. */
   readonly isLast?: true;
+  /** The other rules are told of this deletion, and the plan names only what follows from it. */
+  readonly isUnsaid?: true;
   /** Only where the rule knows better than the object itself tells. */
   readonly data?: Consequence['data'];
   readonly basis?: Consequence['basis'];

@@ -4,7 +4,7 @@ import type { Change } from '../../src/model/change.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { stillWorld } from '../inventory/still-world.ts';
 import { application, listed } from './application.ts';
-import { after, claimed, deleting, make } from './objects.ts';
+import { after, claimed, deleting, make, patching } from './objects.ts';
 
 const CASCADES = ['resources-finalizer.argocd.argoproj.io'];
 const ASKS = 'PersistentVolumeClaim shop/data: unknown, maybe';
@@ -60,9 +60,15 @@ describe.each<[string, (group: string, kind: string, takesAlong: boolean) => Kub
   });
 });
 
-test('a HelmRelease that lists nothing may have such a pod', () => {
+test('the hooks of a chart may delete any claim of its namespace', () => {
   const release = make('helm.toolkit.fluxcd.io/v2 HelmRelease shop/wiki', { spec: {} });
-  expect(after([release, ...leaving('Delete')], deleting(release))).toEqual([ASKS]);
+  expect(after([release, ...claimed('data', 'Delete')], deleting(release))).toEqual([ASKS]);
+  expect(after([release, ...claimed('data', 'Retain')], deleting(release))).toEqual([]);
+});
+
+test.each(['pre', 'post'])('so may the %s-delete hooks of an Application', (when) => {
+  const deployer = application({ finalizers: [`${when}-delete-finalizer.argocd.argoproj.io`] });
+  expect(after([deployer, ...claimed('data', 'Delete')], deleting(deployer))).toEqual([ASKS]);
 });
 
 describe('the look', () => {
@@ -78,6 +84,27 @@ describe('the look', () => {
     expect(await dangers([owner, database, set, ...claimed('data', 'Delete', { labels })], deleting(owner))).toEqual([
       'data',
     ]);
+  });
+
+  const sync = { operation: { sync: { prune: true } } };
+
+  test.each([
+    ['is deleted', deleting],
+    ['prunes it', (one: KubeObject) => patching(one, sync)],
+  ])('reads a resource that an Application lists and %s: its spec names another namespace', async (_, changeOf) => {
+    const entry = listed('Environment', 'env', {
+      group: 'example.com',
+      version: 'v1',
+      namespace: 'ops',
+      requiresPruning: true,
+    });
+    const made = application({ resources: [entry], finalizers: CASCADES });
+    const deployer = { ...made, spec: { destination: { server: 'https://kubernetes.default.svc', namespace: 'ops' } } };
+    const dangersWith = (targetNamespace: string) => {
+      const resource = make('example.com/v1 Environment ops/env', { spec: { targetNamespace } });
+      return dangers([deployer, resource, ...claimed('data', 'Delete')], changeOf(deployer));
+    };
+    expect([await dangersWith('shop'), await dangersWith('blog')]).toEqual([['data'], []]);
   });
 
   test('reads a definition that goes with its owner: its resources go too', async () => {

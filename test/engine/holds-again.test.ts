@@ -115,3 +115,15 @@ test('the run pauses where the data goes only after it has passed the hold, and 
   await bench.resume({ script: YES });
   expect(writers(bench).slice(4, 8)).toEqual(['other', 'stop', 'data', 'start']);
 });
+
+test('data that is lost a second time needs a new run, unless a person has chosen other data', async () => {
+  const bench = await lostAgain();
+  const told = { impactAt: '2026-11-20T10:00:00Z', script: YES };
+  expect(await bench.resume(told)).toMatchObject({
+    exit: 'paused',
+    because: expect.stringContaining('SECOND incident') as string,
+  });
+  expect(writers(bench)).toHaveLength(3);
+  expect(await bench.resume({ ...told, choices: { 'boxes/data': 'other' } })).toMatchObject({ exit: 'done' });
+  expect(writers(bench).slice(3, 6)).toEqual(['stop', 'data', 'start']);
+});

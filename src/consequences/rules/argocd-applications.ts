@@ -33,6 +33,7 @@ import {
 import { goesByLabel, marks, isAnnotatedFor, isLabelledFor, isTrackedFor } from './argocd-tracking.ts';
 import { ownerless } from './argocd-ownerless.ts';
 import { outsideOf } from './outside-data.ts';
+import { followUnread, listedBy } from './unread-objects.ts';
 
 export const ARGO = 'argoproj.io';
 
@@ -345,7 +346,8 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
       return one.isUncompared ? { thing: one.thing, through: late, guess: true } : [];
     })
     .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one))
-    .concat(outsideOf(application, known ? 'prunable' : 'all', through));
+    .concat(outsideOf(application, known ? 'prunable' : 'all', through))
+    .concat(followUnread(listedBy(application, 'prunable'), through, view));
 }
 
 /** To delete the object of a Backup leaves its files and snapshots (velero docs: backup-reference, "Deleting Backups"). */

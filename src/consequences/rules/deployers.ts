@@ -22,6 +22,7 @@ import {
   trimmedBy,
   writtenBy,
 } from './argocd-templates.ts';
+import { afterDeletion } from './deleted-deployers.ts';
 import { fluxDeployersIn } from './flux-resources.ts';
 import { allBelow, dataElsewhere, dataInReach, doubtsAbout, SETTINGS } from './reach.ts';
 import { prunedAfterRestore } from './pruned-restores.ts';
@@ -29,7 +30,6 @@ import { bringsDeployers, bringsHub, claimsBeside } from './restores.ts';
 import { scaledBySync } from './scaled-by-sync.ts';
 import { stallDoubts, stalledFor } from './stalled.ts';
 import { groupsOf, startedBy, startsArgocd } from './started.ts';
-import { afterUnread } from './unread-objects.ts';
 import { goesWhenApplied } from './waiting-data.ts';
 import { mayBeWaitedFor, waitingFor } from './waiting-deployers.ts';
 
@@ -63,7 +63,7 @@ export const deployers: ConsequenceRule = {
     );
   },
   react({ was, is: written, writesStatus }: ObjectEvent, view): Reaction[] {
-    if (!written) return was ? afterUnread(was, view) : [];
+    if (!written) return was ? afterDeletion(was, view) : [];
     // by its status Argo CD knows that it has synced this commit already (argo-cd docs: auto_sync, "Automated Sync Semantics")
     const forgets = was && writesStatus && isKind(was, ARGO, 'Application') && syncs(written);
     const is = forgets

@@ -23,6 +23,7 @@ export function inventoryOf({ endpoint, object }: Thing, suffix = ''): Thing[] {
   return listAt(object, 'status', 'inventory', 'entries').map((one) => {
     const [namespace = '', name = '', group = '', kind = ''] = (textAt(one, 'id') ?? '').split('_');
     const metadata = { name: `${name}${suffix}`, ...(namespace !== '' && { namespace }) };
-    return { endpoint, object: { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind, metadata } };
+    const version = textAt(one, 'v') ?? 'v1';
+    return { endpoint, object: { apiVersion: group === '' ? version : `${group}/${version}`, kind, metadata } };
   });
 }

@@ -9,6 +9,11 @@ export function writeSameField(later: Change, earlier: Change): boolean {
   return later.after === null || fieldsIn(later.after).some((field) => fields.has(field));
 }
 
+/** Whether a later Change is the reason why an earlier step wants this one again. An object that is gone has to be made again, unless the later one has deleted it. */
+export function takesFurther(later: Change, wanted: Change): boolean {
+  return writeSameField(later, wanted) && (wanted.before !== null || later.after === null);
+}
+
 /** Whether a later Change writes all that an earlier one writes: the step was done again. */
 export function writesAgain(later: Change, earlier: Change): boolean {
   if (objectKeyOf(later.object) !== objectKeyOf(earlier.object)) return false;

@@ -8,7 +8,7 @@ import { hasEnded } from '../../journal/fold.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { baseOf, instancesOf, type Instance } from '../planning/environment.ts';
 import { actionOf, lookAt, plannedStepOf, touchesOf } from '../planning/look.ts';
-import { writeSameField } from '../planning/same-field.ts';
+import { takesFurther } from '../planning/same-field.ts';
 import { stepsBefore } from '../planning/steps-before.ts';
 import { wasDone } from '../steps/hold-span.ts';
 import { dataPlacedAt, outdatedTasks } from '../steps/outdated-tasks.ts';
@@ -161,7 +161,7 @@ export function isTakenFurther(wanted: Change, { id, step }: Instance, { recorde
       other.id !== id &&
       !before.has(baseOf(other.id)) &&
       hasEnded(other) &&
-      other.changes.some(({ seq, begun: { change } }) => seq > own && writeSameField(change, wanted)),
+      other.changes.some(({ seq, begun: { change } }) => seq > own && takesFurther(change, wanted)),
   );
 }
 

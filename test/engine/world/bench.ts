@@ -138,13 +138,16 @@ export class Bench {
     });
   }
 
-  resume(options: DriveOptions & Partial<Pick<ResumeRequest, 'manifests' | 'choices'>> = {}): Promise<RunResult> {
+  resume(
+    options: DriveOptions & Partial<Pick<ResumeRequest, 'manifests' | 'choices' | 'impactAt'>> = {},
+  ): Promise<RunResult> {
     return resumeRun({
       ...this.request(options),
       run: options.run ?? 'run-1',
       takeOver: options.takeOver ?? false,
       runbookText: 'text',
       manifests: options.manifests ?? {},
+      ...(options.impactAt !== undefined && { impactAt: options.impactAt }),
       ...(options.choices && { choices: options.choices, told: { choices: options.choices } }),
       pinned: this.runbook,
       differences: options.differences ?? [],

@@ -1,0 +1,56 @@
+import { fieldOf } from '../../inventory/fields.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { Reaction } from '../rule.ts';
+import { isKind, nameOf, type Thing } from '../thing.ts';
+import { cascades } from './argocd-deletions.ts';
+import { inventoryOf } from './flux-elsewhere.ts';
+import { isFluxDeployer } from './flux-resources.ts';
+import { takesAlong } from './flux.ts';
+import { heldBackIn } from './held-back.ts';
+import { dataInReach, doubtsAbout, keepAdvice } from './reach.ts';
+import { RUNNERS } from './started.ts';
+import { followUnread, listedBy } from './unread-objects.ts';
+
+/** Argo CD gives an Application such a finalizer if its source has a hook for its deletion (argo-cd docs: resource_hooks). */
+const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io/;
+
+/** What may follow from the deletion of a deployer, beside the deletion of the objects that are in the view. */
+export function afterDeletion(deployer: Thing, view: ClusterView): Reaction[] {
+  const unread = followUnread(goingWith(deployer), `it goes with ${nameOf(deployer)}`, view);
+  const hooked = mayRunHooks(deployer)
+    ? doubtsAbout(
+        dataInReach([deployer], view),
+        `${nameOf(deployer)} may run hooks when it is deleted, and what they delete is not known here`,
+        view,
+      )
+    : [];
+  return [...unread, ...unread.flatMap(({ thing }) => withoutPodsOf(thing, deployer, view)), ...hooked];
+}
+
+function goingWith(deployer: Thing): Thing[] {
+  if (isFluxDeployer(deployer)) return isHere(deployer) && takesAlong(deployer) ? inventoryOf(deployer) : [];
+  return isKind(deployer, 'argoproj.io', 'Application') && cascades(deployer) ? listedBy(deployer, 'all') : [];
+}
+
+function isHere({ object }: Thing): boolean {
+  return fieldOf(object, 'spec', 'kubeConfig') === undefined;
+}
+
+/** Nothing tells whether a chart has hooks, or what else it has deployed. */
+function mayRunHooks(deployer: Thing): boolean {
+  if (isKind(deployer, 'helm.toolkit.fluxcd.io', 'HelmRelease')) return isHere(deployer) && takesAlong(deployer);
+  return deployer.object.metadata.finalizers?.some((one) => HOOKS.test(one)) === true;
+}
+
+/** Which claims a workload uses is not known where it could not be read. */
+function withoutPodsOf({ endpoint, object }: Thing, deployer: Thing, view: ClusterView): Reaction[] {
+  if (!RUNNERS.has(object.kind) || object.metadata.uid !== undefined) return [];
+  return heldBackIn(view)
+    .filter(
+      ({ thing, namespaces }) => thing.endpoint === endpoint && namespaces.includes(object.metadata.namespace ?? ''),
+    )
+    .map(({ thing, why }) => {
+      const through = `${nameOf({ endpoint, object })} goes with ${nameOf(deployer)}, and its pods may be all that keeps this. ${why}. ${keepAdvice([thing])}`;
+      return { thing, through, data: 'unknown', may: true };
+    });
+}
