@@ -2,6 +2,7 @@ import type { DrctlError } from '../model/errors.ts';
 import type { Change } from '../model/change.ts';
 import { groupOf, type Endpoint } from '../model/object-ref.ts';
 import type { KubeObject } from '../ports/read-world.ts';
+import { ListedObjects } from './listed-objects.ts';
 import { keyOf, type Thing } from './thing.ts';
 
 /** An owner of data that may not be read: what owns it, nobody can tell. */
@@ -22,6 +23,7 @@ export interface Looked {
   /** Those of `unread` for which no right is missing, each with the error of its API. */
   readonly failed?: ReadonlyMap<string, DrctlError>;
   /** Milliseconds since the epoch. */
+  readonly listed?: ListedObjects;
   readonly now: number;
   /** Argo CD lives on a cluster of its own. */
   readonly apart?: boolean;
@@ -37,8 +39,8 @@ export class ClusterView {
   readonly #terminating = new Set<string>();
   readonly #uids = new Map<string, string>();
   readonly #mayBeGone = new Set<string>();
-  readonly #later = new Map<string, Thing>();
-  readonly #wanted = new Map<string, Thing>();
+  /** Objects that a deployer lists, and that are not in the view. */
+  readonly listed: ListedObjects;
   readonly #pods: ReadonlyMap<string | undefined, Thing>;
   readonly hidden: readonly HiddenOwner[];
   readonly closed: ReadonlySet<string>;
@@ -55,6 +57,7 @@ export class ClusterView {
     this.closed = unseen.closed ?? new Set();
     this.#unread = unseen.unread ?? new Set();
     this.failed = unseen.failed ?? new Map();
+    this.listed = unseen.listed ?? new ListedObjects();
     this.now = now;
     this.applied = applied;
     this.#apart = apart;
@@ -107,19 +110,20 @@ export class ClusterView {
     return this.#things.get(keyOf(thing));
   }
 
-  /** An object that is known by kind and name, and is not in the view: whole if it was read since, else as it is. That notes the wish to read it. */
-  readLater(named: Thing): Thing {
-    const known = this.#later.get(keyOf(named));
-    if (!known) this.#wanted.set(keyOf(named), named);
-    return known ?? named;
-  }
-
-  /** Reads what `readLater` was asked for. Returns whether there was anything. */
-  async readWanted(read: (named: Thing) => Promise<Thing>): Promise<boolean> {
-    const wanted = [...this.#wanted];
-    this.#wanted.clear();
-    await Promise.all(wanted.map(async ([key, named]) => this.#later.set(key, await read(named))));
-    return wanted.length > 0;
+  /** The same objects, for a trial that must leave no trace here. What it wants to have read, this view gets too. */
+  copy(): ClusterView {
+    const { now, applied, hidden, closed, failed, listed } = this;
+    return new ClusterView({
+      things: this.all(),
+      apart: this.#apart,
+      unread: this.#unread,
+      now,
+      applied,
+      hidden,
+      closed,
+      failed,
+      listed,
+    });
   }
 
   hasUid(uid: string): boolean {

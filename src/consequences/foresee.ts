@@ -9,7 +9,7 @@ import { doubtsWhereClosed } from './closed-namespaces.ts';
 import { ClusterView } from './cluster-view.ts';
 import { dataOf, whyRetainMayEnd } from './data.ts';
 import { eventOf } from './event-of.ts';
-import { listedReader, lookAround } from './look.ts';
+import { lookAround, readerOfListed } from './look.ts';
 import { madeBySets } from './made-by-sets.ts';
 import { onlyStops } from './only-stops.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from './rule.ts';
@@ -29,16 +29,16 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
       idle.length > 0 || concerned.some((change) => rules.some((rule) => rule.alone !== true && rule.concerns(change)));
     const view = mustLook ? await lookAround(concerned, world, cluster) : new ClusterView({ now: targetTime(world) });
     for (const program of idle) view.put(program);
-    if (mustLook) await readListed(concerned, view, rules, world);
+    if (mustLook) await readWhatGoes(concerned, view, rules, world);
     return isAtOnce ? consequencesAtOnce(view, changes, rules) : inSlices(view, changes, rules);
   };
 }
 
-/** A deployer may go with an object that another one lists. Longer chains are judged by names. */
+/** What is read may show that another deployer goes, which lists more. Longer chains than this are judged by names. */
 const ROUNDS = 3;
 
 /** Only the rules can tell which deployers would delete something. So the Changes are tried, and what those deployers list is read. */
-async function readListed(
+async function readWhatGoes(
   changes: readonly Change[],
   view: ClusterView,
   rules: readonly ConsequenceRule[],
@@ -46,10 +46,10 @@ async function readListed(
 ): Promise<void> {
   // volumes and claims come by the thousand, and no deployer goes with one
   const others = changes.filter(({ object }) => !object.kind.startsWith('PersistentVolume'));
-  const read = listedReader(world);
-  for (let round = 0; round < ROUNDS; round += 1) {
-    await inSlices(view, others, rules, 'tried');
-    if (!(await view.readWanted(read))) return;
+  const read = readerOfListed(world);
+  for (let round = 0; round < ROUNDS && others.length > 0; round += 1) {
+    await inSlices(view.copy(), others, rules);
+    if (!(await view.listed.readMissed(read))) return;
   }
 }
 
@@ -123,6 +123,8 @@ export function whatIf(event: ObjectEvent, view: ClusterView, rules: readonly Co
 interface Doubt {
   readonly may: boolean;
   readonly guess: boolean;
+  /** Why an object goes that the plan does not name. */
+  readonly via?: string;
 }
 
 /** What follows from one event, over any number of controllers; then the view is as the Change leaves it, unless it is only tried. */
@@ -138,7 +140,11 @@ function played(
   // a rule also names what is on another cluster, or not there yet
   const dropped = new Set<Thing>();
   if (was && !is) view.drop(was);
-  const queue = [event, ...awakenedBy(event, view), ...madeBySets(event, view)].map((one) => ({
+  const queue: (Doubt & { readonly event: ObjectEvent })[] = [
+    event,
+    ...awakenedBy(event, view),
+    ...madeBySets(event, view),
+  ].map((one) => ({
     event: one,
     may: false,
     guess: one.isGuess === true,
@@ -150,12 +156,18 @@ function played(
     const before = gone.get(reaction.thing.object);
     // An object that is surely deleted needs no second reason. One that may be deleted can also stay, and lose its data in another way.
     if (before && (!before.may || reaction.data === undefined)) return;
-    if (!reaction.isUnsaid) consequences.push(consequenceOf(reaction, { may, guess }, view));
+    const through = cause.via === undefined ? reaction.through : `${cause.via}. Then ${reaction.through}`;
+    if (!reaction.isUnsaid) consequences.push(consequenceOf({ ...reaction, through }, { may, guess }, view));
     if (!deletes || before || reaction.isLast) return;
     gone.set(reaction.thing.object, { thing: reaction.thing, may });
     if (view.find(reaction.thing)) dropped.add(reaction.thing);
     view.drop(reaction.thing);
-    queue.push({ event: { was: reaction.thing, follows: event }, may, guess });
+    queue.push({
+      event: { was: reaction.thing, follows: event },
+      may,
+      guess,
+      ...(reaction.isUnsaid && { via: through }),
+    });
   };
   // Guesses come last. A claim that perhaps goes with its release must not be out of sight when its namespace surely goes.
   const guesses: { reaction: Reaction; cause: Doubt }[] = [];

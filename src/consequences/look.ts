@@ -171,8 +171,8 @@ function startedGroups({ object, after }: Change, written: readonly KubeObject[]
   return groupsOf([live, after].map((one) => templateOf(object.kind, one)));
 }
 
-/** Kinds whose objects say themselves what they are for, and which are too many to list: those that are written are read. */
-const READ_WHEN_WRITTEN = new Set([
+/** Kinds whose objects say themselves what they are for, and which are too many to list: those are read that a Change writes, or a deployer deletes. */
+const READ_ONE_BY_ONE = new Set([
   'Secret',
   'ConfigMap',
   'AppProject',
@@ -200,7 +200,7 @@ async function writtenIn(changes: readonly Change[], kube: KubeReader): Promise<
   const written = changes
     .filter(
       ({ object, before }) =>
-        before !== null && (isCustom(object.apiVersion ?? '', object.kind) || READ_WHEN_WRITTEN.has(object.kind)),
+        before !== null && (isCustom(object.apiVersion ?? '', object.kind) || READ_ONE_BY_ONE.has(object.kind)),
     )
     .map(({ object }) => object);
   const found = written.map(({ apiVersion = 'v1', kind, name, namespace }) =>
@@ -211,20 +211,21 @@ async function writtenIn(changes: readonly Change[], kube: KubeReader): Promise<
   return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
-/** Reads an object that a deployer lists, if its kind tells the rules more than its name does. Gives the name back where it cannot. */
-export function listedReader(world: ReadWorld): (named: Thing) => Promise<Thing> {
+/** Reads an object that a deployer lists, if it tells the rules more than its name does. Undefined: it is gone. Where it cannot be read, the name stands for it. */
+export function readerOfListed(world: ReadWorld): (named: Thing) => Promise<Thing | undefined> {
   const limit = pLimit(AT_ONCE);
-  return async ({ endpoint, object }) => {
-    const { apiVersion, kind, metadata } = object;
-    const isWanted = isCustom(apiVersion, kind) || READ_WHEN_WRITTEN.has(kind);
-    const name = {
-      apiVersion,
-      kind,
-      name: metadata.name,
-      ...(metadata.namespace !== undefined && { namespace: metadata.namespace }),
-    };
-    const live = isWanted ? await limit(() => ifSeen(world.kube(endpoint).get(name))) : undefined;
-    return { endpoint, object: live ?? object };
+  const read = async (named: Thing): Promise<{ readonly thing?: Thing }> => {
+    const { apiVersion, kind, metadata } = named.object;
+    const [kube, { name, namespace }] = [world.kube(named.endpoint), metadata];
+    const resource = await kube.resource(apiVersion, kind);
+    if (resource?.namespaced !== (namespace !== undefined)) return { thing: named };
+    const object = await kube.get({ apiVersion, kind, name, ...(namespace !== undefined && { namespace }) });
+    return object ? { thing: { ...named, object } } : {};
+  };
+  return async (named) => {
+    const { apiVersion, kind } = named.object;
+    if (!isCustom(apiVersion, kind) && !READ_ONE_BY_ONE.has(kind)) return named;
+    return ((await limit(() => ifSeen(read(named)))) ?? { thing: named }).thing;
   };
 }
 

@@ -13,7 +13,7 @@ export const FILE_BACKUP_KINDS = [
 
 interface Among {
   readonly only?: (typeof FILE_BACKUP_KINDS)[number]['kind'];
-  /** Leaves out a copy for which Velero reports no bytes. It may still have files, so only who relies on a copy asks for this. */
+  /** Leaves out a copy for which Velero reports no bytes. Such a copy may still have files. So set this only to choose a backup. */
   readonly withBytes?: boolean;
 }
 

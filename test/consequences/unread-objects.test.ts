@@ -107,6 +107,32 @@ describe('the look', () => {
     expect([await dangersWith('shop'), await dangersWith('blog')]).toEqual([['data'], []]);
   });
 
+  test.each<[string, KubeObject[], string[]]>([
+    ['is there', [make('example.com/v1 Store shop/db')], ['data']],
+    ['is gone', [make('example.com/v1 Store shop/other')], []],
+    [
+      'says Delete=false',
+      [make('example.com/v1 Store shop/db', { annotations: { 'argocd.argoproj.io/sync-options': 'Delete=false' } })],
+      [],
+    ],
+  ])('follows a listed resource only if it goes: it %s', async (_, objects, said) => {
+    const deployer = application({
+      resources: [listed('Store', 'db', { group: 'example.com', version: 'v1' })],
+      finalizers: CASCADES,
+    });
+    expect(await dangers([deployer, ...objects, ...claimed('data', 'Delete')], deleting(deployer))).toEqual(said);
+  });
+
+  test('doubts a Terminating claim that the template of a listed Deployment no longer names', async () => {
+    const deployer = application({
+      resources: [listed('Deployment', 'web', { group: 'apps', version: 'v1' })],
+      finalizers: CASCADES,
+    });
+    expect(
+      await dangers([deployer, make('apps/v1 Deployment shop/web'), ...leaving('Delete')], deleting(deployer)),
+    ).toEqual(['data']);
+  });
+
   test('reads a definition that goes with its owner: its resources go too', async () => {
     const owner = make('rbac.authorization.k8s.io/v1 ClusterRole tenant');
     const definition = make('apiextensions.k8s.io/v1 CustomResourceDefinition stores.example.com', { owners: [owner] });

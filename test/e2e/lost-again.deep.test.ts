@@ -22,16 +22,17 @@ beforeAll(async () => {
 
 afterAll(() => place.close());
 
-/** Says yes to all questions, and resumes, until the run asks at that step. */
-async function goOnUntil(run: string, step: string): Promise<void> {
+/** Says yes to all questions, and resumes, until the run asks at that step, or pauses with these words. */
+async function goOnUntil(run: string, step: string | RegExp): Promise<void> {
   for (let round = 0; round < 30; round += 1) {
     const { questions } = await statusOf(place, run);
     if (questions.some((one) => one.step === step)) return;
     for (const question of questions) await place.run(['answer', run, question.id, ...answerFlags(question)]);
     const resumed = await place.run(['resume', run], { timeout: 120_000 });
     assertCode(resumed, 4);
+    if (step instanceof RegExp && step.test(resumed.stdout)) return;
   }
-  throw new Error(`the run did not get to ${step}: ${(await place.run(['status', run])).stdout}`);
+  throw new Error(`the run did not get to ${String(step)}: ${(await place.run(['status', run])).stdout}`);
 }
 
 const volume = async () =>
@@ -42,7 +43,7 @@ const running = async () => ({
   syncs: fieldOf(await api.get(APPLICATIONS, 'metrics', 'argocd'), 'spec', 'syncPolicy', 'automated') !== undefined,
 });
 
-test('after the unfreeze: a choice repeats the holds first, and a second loss needs a new run', async () => {
+test('a claim is lost again after the unfreeze: the run repeats its holds, and a new run brings the claim back', async () => {
   const empty = (await volume()) ?? '';
   const { run } = documentOf(await place.run(['run', NAME, '--target', 'sandbox', '--json']));
   await goOnUntil(run, 'hand-over');
@@ -59,10 +60,8 @@ test('after the unfreeze: a choice repeats the holds first, and a second loss ne
   await api.delete(CLAIMS, 'data-etcd-0', 'metrics');
   await api.delete(PODS, 'etcd-0', 'metrics');
   await until('a new, empty volume', async () => ![undefined, old, empty].includes(await volume()));
-  expect((await place.run(['resume', run])).stdout).toMatch(/SECOND\s+incident/);
-
-  await place.run(['resume', run, '--choose', `metrics/data-etcd-0=${old ?? ''}`]);
-  await goOnUntil(run, 'rebind');
+  await place.run(['resume', run]);
+  await goOnUntil(run, /SECOND\s+incident/);
   expect(await running()).toEqual({ writes: 0, syncs: false });
 
   assertCode(await place.run(['abort', run, '--because', 'lost again']), 0);

@@ -123,7 +123,7 @@ test('data that is lost a second time needs a new run, unless a person has chose
     exit: 'paused',
     because: expect.stringContaining('SECOND incident') as string,
   });
-  expect(writers(bench)).toHaveLength(3);
+  expect(writers(bench).slice(3)).toEqual(['stop']);
   expect(await bench.resume({ ...told, choices: { 'boxes/data': 'other' } })).toMatchObject({ exit: 'done' });
   expect(writers(bench).slice(3, 6)).toEqual(['stop', 'data', 'start']);
 });

@@ -347,7 +347,7 @@ function pruned(application: Thing, known: boolean, view: ClusterView): Reaction
     })
     .map((one) => (isKind(one.thing, 'velero.io', 'Backup') ? onlyObject(one) : one))
     .concat(outsideOf(application, known ? 'prunable' : 'all', through))
-    .concat(followUnread(listedBy(application, 'prunable'), through, view));
+    .concat(followUnread(listedBy(application, 'prunable'), { by: application, how: 'Prune' }, view));
 }
 
 /** To delete the object of a Backup leaves its files and snapshots (velero docs: backup-reference, "Deleting Backups"). */

@@ -16,7 +16,7 @@ const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io/;
 
 /** What may follow from the deletion of a deployer, beside the deletion of the objects that are in the view. */
 export function afterDeletion(deployer: Thing, view: ClusterView): Reaction[] {
-  const unread = followUnread(goingWith(deployer), `it goes with ${nameOf(deployer)}`, view);
+  const unread = followUnread(deletedBy(deployer), { by: deployer, how: 'Delete' }, view);
   const hooked = mayRunHooks(deployer)
     ? doubtsAbout(
         dataInReach([deployer], view),
@@ -24,10 +24,10 @@ export function afterDeletion(deployer: Thing, view: ClusterView): Reaction[] {
         view,
       )
     : [];
-  return [...unread, ...unread.flatMap(({ thing }) => withoutPodsOf(thing, deployer, view)), ...hooked];
+  return [...unread, ...unread.flatMap(({ thing }) => afterItsPods(thing, deployer, view)), ...hooked];
 }
 
-function goingWith(deployer: Thing): Thing[] {
+function deletedBy(deployer: Thing): Thing[] {
   if (isFluxDeployer(deployer)) return isHere(deployer) && takesAlong(deployer) ? inventoryOf(deployer) : [];
   return isKind(deployer, 'argoproj.io', 'Application') && cascades(deployer) ? listedBy(deployer, 'all') : [];
 }
@@ -42,9 +42,9 @@ function mayRunHooks(deployer: Thing): boolean {
   return deployer.object.metadata.finalizers?.some((one) => HOOKS.test(one)) === true;
 }
 
-/** Which claims a workload uses is not known where it could not be read. */
-function withoutPodsOf({ endpoint, object }: Thing, deployer: Thing, view: ClusterView): Reaction[] {
-  if (!RUNNERS.has(object.kind) || object.metadata.uid !== undefined) return [];
+/** An old pod may use a claim that the template of its workload no longer names. So each claim counts that waits for a pod in that namespace. */
+function afterItsPods({ endpoint, object }: Thing, deployer: Thing, view: ClusterView): Reaction[] {
+  if (!RUNNERS.has(object.kind)) return [];
   return heldBackIn(view)
     .filter(
       ({ thing, namespaces }) => thing.endpoint === endpoint && namespaces.includes(object.metadata.namespace ?? ''),

@@ -1,20 +1,27 @@
 import { listAt, fieldOf } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
-import type { Thing } from '../thing.ts';
-import { isRemote, namedIn } from './argocd-resources.ts';
+import { nameOf, type Thing } from '../thing.ts';
+import { isKept, isRemote, namedIn } from './argocd-resources.ts';
 
 /**
  * A deployer also deletes objects that are not in the view: it lists them by kind and name only. Each is read, and all rules are told that it goes.
- * One that cannot be read is judged by its kind and name. A mark on it may spare it, so all that follows is a guess.
+ * One that cannot be read is judged by its kind and name, and may have a mark that spares it. So all that follows is a guess.
  */
-export function followUnread(listed: readonly Thing[], through: string, view: ClusterView): Reaction[] {
-  return listed.flatMap((one): Reaction | [] =>
-    view.find(one) ? [] : { thing: view.readLater(one), through, guess: true, isUnsaid: true },
-  );
+export function followUnread(
+  listed: readonly Thing[],
+  { by, how }: { readonly by: Thing; readonly how: 'Prune' | 'Delete' },
+  view: ClusterView,
+): Reaction[] {
+  return listed.flatMap((named): Reaction | [] => {
+    const thing = view.find(named) ? undefined : view.listed.get(named);
+    if (!thing || (by.object.kind === 'Application' && isKept(thing, how))) return [];
+    const through = `${nameOf(by)} ${how === 'Prune' ? 'prunes' : 'deletes'} ${nameOf(thing)}`;
+    return { thing, through, guess: true, isUnsaid: true };
+  });
 }
 
-/** What an Application lists on the clusters that drctl sees: all of it, or what it would prune. The rule of Applications asks about other clusters. */
+/** What an Application lists on the clusters that drctl sees: all but definitions, which its deletion leaves, or what it would prune. The rule of Applications asks about other clusters. */
 export function listedBy(application: Thing, which: 'all' | 'prunable'): Thing[] {
   if (isRemote(application) && application.endpoint === 'cluster') return [];
   const endpoint = isRemote(application) ? 'cluster' : application.endpoint;

@@ -9,7 +9,7 @@ export function writeSameField(later: Change, earlier: Change): boolean {
   return later.after === null || fieldsIn(later.after).some((field) => fields.has(field));
 }
 
-/** Whether a later Change is the reason why an earlier step wants this one again. An object that is gone has to be made again, unless the later one has deleted it. */
+/** Whether an earlier step wants the Change `wanted` only because of the Change `later`. An object that is gone has to be made again, unless the later one has deleted it. */
 export function takesFurther(later: Change, wanted: Change): boolean {
   return writeSameField(later, wanted) && (wanted.before !== null || later.after === null);
 }

@@ -7,20 +7,12 @@ import { stepsBefore } from '../planning/steps-before.ts';
 import { endsOf, isHoldOver, wasDone } from '../steps/hold-span.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { endedInstances, isTakenFurther, regress, warn } from './regressed.ts';
-import { secondLossText } from './second-loss.ts';
 
 /**
  * Some of the `regressed` steps may put data in place again, after later steps have ended the holds that kept others away. This marks each such
  * hold to be done again, and the step that ends it. It warns of a hold that the run could not end again. Returns the holds that it has marked.
- * After a second loss it marks nothing, and pauses the run.
  */
 export async function markHoldsAgain(regressed: readonly Instance[], context: RunContext): Promise<Instance[]> {
-  for (const instance of regressed) {
-    const because = await secondLossText(instance, context);
-    if (because === undefined) continue;
-    context.drain.start({ is: 'paused', because }, instance.id);
-    return [];
-  }
   const marked: Instance[] = [];
   for (const instance of regressed) {
     const over = endedHolds(instance, context);

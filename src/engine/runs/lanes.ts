@@ -10,6 +10,7 @@ import { inOrderOfNeeds } from '../planning/plan.ts';
 import { runStep } from '../steps/step.ts';
 import { markHoldsAgain } from './holds-again.ts';
 import { findRegressed, isOutdated } from './regressed.ts';
+import { pauseAfterSecondLoss } from './second-loss.ts';
 
 /** The work of one phase. */
 interface Lane {
@@ -188,6 +189,8 @@ async function runInstance(instance: Instance, context: RunContext): Promise<boo
     const because = `"${instance.step.title}" has to be done again, and "${hold.step.title}" before it. Resume the run`;
     context.drain.start({ is: 'paused', because }, instance.id);
   }
+  // only here, so that protection and the holds before this step have had their turn
+  if (!hold) await pauseAfterSecondLoss(instance, context);
   return (await runStep(instance, context)) !== 'stopped';
 }
 
