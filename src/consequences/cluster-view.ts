@@ -22,8 +22,8 @@ export interface Looked {
   readonly unread?: ReadonlySet<string>;
   /** Those of `unread` for which no right is missing, each with the error of its API. */
   readonly failed?: ReadonlyMap<string, DrctlError>;
-  /** Milliseconds since the epoch. */
   readonly listed?: ListedObjects;
+  /** Milliseconds since the epoch. */
   readonly now: number;
   /** Argo CD lives on a cluster of its own. */
   readonly apart?: boolean;
@@ -110,7 +110,7 @@ export class ClusterView {
     return this.#things.get(keyOf(thing));
   }
 
-  /** The same objects, for a trial that must leave no trace here. What it wants to have read, this view gets too. */
+  /** The same objects, for a trial that must leave no trace here. Both views share `listed`. */
   copy(): ClusterView {
     const { now, applied, hidden, closed, failed, listed } = this;
     return new ClusterView({

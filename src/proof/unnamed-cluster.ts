@@ -25,7 +25,7 @@ export async function leftBehind(
 
 /**
  * The disk of a claim is young, and another cluster has left an older one with the tags of the same claim. If that cluster is the lost one, the
- * data is there. The young disk began empty, or is a copy of that very disk. This makes a doubt of a good finding, and is added to any other.
+ * data is there. The young disk began empty, or is a copy of that very disk. A good finding then becomes a doubt. Any other finding gets one more sentence.
  */
 export function withUnnamed(found: Finding, claim: ClaimFacts, at: Indexed): Finding {
   const name = `${claim.namespace}/${claim.name}`;

@@ -11,7 +11,7 @@ import { dataInReach, doubtsAbout, keepAdvice } from './reach.ts';
 import { RUNNERS } from './started.ts';
 import { followUnread, listedBy } from './unread-objects.ts';
 
-/** Argo CD gives an Application such a finalizer if its source has a hook for its deletion (argo-cd docs: resource_hooks). */
+/** Argo CD gives an Application such a finalizer if its source has a hook for its deletion (argo-cd docs: resource_hooks). Not tried with the real Argo CD. */
 const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io/;
 
 /** What may follow from the deletion of a deployer, beside the deletion of the objects that are in the view. */

@@ -21,7 +21,10 @@ export function followUnread(
   });
 }
 
-/** What an Application lists on the clusters that drctl sees: all but definitions, which its deletion leaves, or what it would prune. The rule of Applications asks about other clusters. */
+/**
+ * What an Application lists on the clusters that drctl sees. `all` leaves definitions out, because its deletion does not delete them.
+ * The rule of Applications asks about other clusters.
+ */
 export function listedBy(application: Thing, which: 'all' | 'prunable'): Thing[] {
   if (isRemote(application) && application.endpoint === 'cluster') return [];
   const endpoint = isRemote(application) ? 'cluster' : application.endpoint;
