@@ -107,6 +107,27 @@ describe('the look', () => {
     expect([await dangersWith('shop'), await dangersWith('blog')]).toEqual([['data'], []]);
   });
 
+  test.each<[string, Record<string, string | boolean>, Record<string, string>, string[]]>([
+    ['gets another path', { path: './other' }, {}, ['data']],
+    [
+      'gets another path, and may not prune it',
+      { path: './other' },
+      { 'kustomize.toolkit.fluxcd.io/prune': 'disabled' },
+      [],
+    ],
+    ['gets another path, and stops pruning', { path: './other', prune: false }, {}, []],
+    ['gets another interval', { interval: '5m' }, {}, []],
+  ])('reads a resource for another namespace that a Kustomization lists: it %s', async (_, spec, annotations, said) => {
+    const deployer = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/ops', {
+      spec: { prune: true, path: './ops' },
+      status: { inventory: { entries: [{ id: 'ops_env_example.com_Environment', v: 'v1' }] } },
+    });
+    const resource = make('example.com/v1 Environment ops/env', { annotations, spec: { targetNamespace: 'shop' } });
+    expect(await dangers([deployer, resource, ...claimed('data', 'Delete')], patching(deployer, { spec }))).toEqual(
+      said,
+    );
+  });
+
   test.each<[string, KubeObject[], string[]]>([
     ['is there', [make('example.com/v1 Store shop/db')], ['data']],
     ['is gone', [make('example.com/v1 Store shop/other')], []],

@@ -3,13 +3,12 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { cascades } from './argocd-deletions.ts';
-import { inventoryOf } from './flux-elsewhere.ts';
 import { isFluxDeployer } from './flux-resources.ts';
 import { takesAlong } from './flux.ts';
 import { heldBackIn } from './held-back.ts';
 import { dataInReach, doubtsAbout, keepAdvice } from './reach.ts';
 import { RUNNERS } from './started.ts';
-import { followUnread, listedBy } from './unread-objects.ts';
+import { followUnread, listedBy, listedByFlux } from './unread-objects.ts';
 
 /** Argo CD gives an Application such a finalizer if its source has a hook for its deletion (argo-cd docs: resource_hooks). Not tried with the real Argo CD. */
 const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io/;
@@ -28,7 +27,7 @@ export function afterDeletion(deployer: Thing, view: ClusterView): Reaction[] {
 }
 
 function deletedBy(deployer: Thing): Thing[] {
-  if (isFluxDeployer(deployer)) return isHere(deployer) && takesAlong(deployer) ? inventoryOf(deployer) : [];
+  if (isFluxDeployer(deployer)) return takesAlong(deployer) ? listedByFlux(deployer) : [];
   return isKind(deployer, 'argoproj.io', 'Application') && cascades(deployer) ? listedBy(deployer, 'all') : [];
 }
 

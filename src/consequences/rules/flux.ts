@@ -22,6 +22,7 @@ import {
 } from './flux-resources.ts';
 import { dataElsewhere, dataInReach, doubtsAbout } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
+import { followUnread, listedByFlux } from './unread-objects.ts';
 
 const GROUPS = new Set([KUSTOMIZE, HELM, SOURCE]);
 
@@ -203,6 +204,7 @@ function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
     ...hooksOf(is, view),
     ...own.map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const })),
     ...(prunes(is) && isOther(was, is) ? outsideAmong(inventoryOf(was), `${nameOf(is)} ${what}`) : []),
+    ...(prunes(is) && isOther(was, is) ? followUnread(listedByFlux(was), { by: is, how: 'Prune' }, view) : []),
     ...throughChildren(is, view),
   ];
 }

@@ -3,6 +3,8 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
 import { isKept, isRemote, namedIn } from './argocd-resources.ts';
+import { inventoryOf } from './flux-elsewhere.ts';
+import { tellsFlux } from './flux-resources.ts';
 
 /**
  * A deployer also deletes objects that are not in the view: it lists them by kind and name only. Each is read, and all rules are told that it goes.
@@ -15,7 +17,7 @@ export function followUnread(
 ): Reaction[] {
   return listed.flatMap((named): Reaction | [] => {
     const thing = view.find(named) ? undefined : view.listed.get(named);
-    if (!thing || (by.object.kind === 'Application' && isKept(thing, how))) return [];
+    if (!thing || (by.object.kind === 'Application' ? isKept(thing, how) : isSpared(thing, by))) return [];
     const through = `${nameOf(by)} ${how === 'Prune' ? 'prunes' : 'deletes'} ${nameOf(thing)}`;
     return { thing, through, guess: true, isUnsaid: true };
   });
@@ -33,4 +35,16 @@ export function listedBy(application: Thing, which: 'all' | 'prunable'): Thing[]
       which === 'all' ? fieldOf(one, 'kind') !== 'CustomResourceDefinition' : fieldOf(one, 'requiresPruning') === true,
     )
     .map((one) => ({ endpoint, object: namedIn(one) }));
+}
+
+/** What a Kustomization or HelmRelease lists on this cluster. */
+export function listedByFlux(deployer: Thing): Thing[] {
+  return fieldOf(deployer.object, 'spec', 'kubeConfig') === undefined ? inventoryOf(deployer) : [];
+}
+
+/** Helm goes by its stored manifest, so no mark on the object spares it for sure (fact 74). */
+function isSpared(thing: Thing, by: Thing): boolean {
+  return (
+    by.object.kind === 'Kustomization' && ['prune', 'reconcile'].some((word) => tellsFlux(thing, word, 'disabled'))
+  );
 }
