@@ -127,3 +127,11 @@ test('data that is lost a second time needs a new run, unless a person has chose
   expect(await bench.resume({ ...told, choices: { 'boxes/data': 'other' } })).toMatchObject({ exit: 'done' });
   expect(writers(bench).slice(3, 6)).toEqual(['stop', 'data', 'start']);
 });
+
+test('a runbook without holds warns of a second loss, and asks before it restores again', async () => {
+  const bench = await lostAgain({ stop: sets({ door: 'shut' }) });
+  await bench.resume({ impactAt: '2026-11-20T10:00:00Z', script: answers({ moved: 'nobody' }) });
+  expect(warnings(bench)).toEqual([expect.stringMatching(/If users had it back and lost it again, that is a SECOND/)]);
+  expect(writers(bench)).toHaveLength(3);
+  expect(await bench.resume({ script: YES })).toMatchObject({ exit: 'done' });
+});

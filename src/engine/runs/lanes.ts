@@ -10,7 +10,7 @@ import { inOrderOfNeeds } from '../planning/plan.ts';
 import { runStep } from '../steps/step.ts';
 import { markHoldsAgain } from './holds-again.ts';
 import { findRegressed, isOutdated } from './regressed.ts';
-import { pauseAfterSecondLoss } from './second-loss.ts';
+import { noticeSecondLoss } from './second-loss.ts';
 
 /** The work of one phase. */
 interface Lane {
@@ -190,7 +190,7 @@ async function runInstance(instance: Instance, context: RunContext): Promise<boo
     context.drain.start({ is: 'paused', because }, instance.id);
   }
   // only here, so that protection and the holds before this step have had their turn
-  if (!hold) await pauseAfterSecondLoss(instance, context);
+  if (!hold) await noticeSecondLoss(instance, context);
   return (await runStep(instance, context)) !== 'stopped';
 }
 
