@@ -3,7 +3,7 @@ import type { ClusterView } from '../consequences/cluster-view.ts';
 import type { Thing } from '../consequences/thing.ts';
 import { backupToDelete } from '../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
-import { hasNoBytes } from '../inventory/file-backups.ts';
+import { hasNoBytes } from '../inventory/copied-bytes.ts';
 import { counted } from '../model/counted.ts';
 import { veleroLabel } from '../model/velero-label.ts';
 import type { KubeObject } from '../ports/read-world.ts';

@@ -1,5 +1,6 @@
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
-import { fieldOf, numberAt, textAt } from './fields.ts';
+import { hasNoBytes, wasEmpty } from './copied-bytes.ts';
+import { textAt } from './fields.ts';
 import { backupEndsIn } from './file-restores.ts';
 import { LATELY, RECENT } from './lately.ts';
 
@@ -71,15 +72,4 @@ function partOf(
   return isWhole && place === namespace && claim !== undefined
     ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: isEmpty(part) }]
     : [];
-}
-
-/** Whether Velero reports no data for this PodVolumeBackup or DataUpload. It completes the copy of an empty folder like any other (fact 86). */
-export function hasNoBytes(part: KubeObject): boolean {
-  const progress = fieldOf(part, 'status', 'progress');
-  const isZero = progress !== undefined && ['totalBytes', 'bytesDone'].every((field) => !numberAt(progress, field));
-  return isZero || wasEmpty(part);
-}
-
-function wasEmpty(part: KubeObject): boolean {
-  return /volume was empty/i.test(textAt(part, 'status', 'message') ?? '');
 }

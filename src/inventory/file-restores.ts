@@ -2,6 +2,7 @@ import { veleroLabel } from '../model/velero-label.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { isLabelOf } from './backup-label.ts';
 import type { ClaimFacts } from './claim.ts';
+import { hasNoBytes } from './copied-bytes.ts';
 import { textAt } from './fields.ts';
 import { isMadeAfter, SECOND } from './lately.ts';
 
@@ -13,6 +14,8 @@ export interface FileRestore {
   readonly endedAt?: string;
   /** Of its claim: a uid, or `namespace/name`; absent where nothing tells it. */
   readonly claim?: string;
+  /** Velero reports no bytes for it. That is a doubt: its last report can be lost (fact 86). */
+  readonly hasNoBytes?: true;
 }
 
 /** Names of the Restores that `velero/restore` makes begin with it. */
@@ -58,6 +61,7 @@ function factsOf(object: KubeObject): FileRestore {
     ...(endedAt !== undefined && { endedAt }),
     phase: textAt(object, 'status', 'phase') ?? 'New',
     ...(claim !== undefined && { claim }),
+    ...(hasNoBytes(object) && { hasNoBytes: true }),
   };
 }
 
@@ -129,19 +133,27 @@ function endOf(backup: KubeObject): string | undefined {
 
 type Claim = Pick<ClaimFacts, 'namespace' | 'name' | 'uid' | 'restoredBy'>;
 
-/**
- * Whether its files came back: one restore may have filled one claim, and failed at another. One that ended before the disk was made has
- * filled another disk: a claim that is applied again from a dump still bears its label.
- */
-export function isFilled(
+/** Whether its files came back: one restore may have filled one claim, and failed at another. */
+export function isFilled(claim: Claim, restores: readonly FileRestore[], madeAt: string): boolean {
+  const known = restoresInto(claim, restores, madeAt);
+  return known.length > 0 && known.every(({ phase }) => phase === 'Completed');
+}
+
+/** Whether Velero has restored its files, and reports no bytes for them. */
+export function gotNoBytes(claim: Claim, restores: readonly FileRestore[], madeAt: string): boolean {
+  const known = restoresInto(claim, restores, madeAt);
+  return known.length > 0 && known.every((one) => one.hasNoBytes);
+}
+
+/** One that ended before the disk was made has filled another disk: a claim that is applied again from a dump still bears its label. */
+function restoresInto(
   { namespace, name, uid, restoredBy }: Claim,
   restores: readonly FileRestore[],
   madeAt: string,
-): boolean {
+): FileRestore[] {
   const isSince = ({ endedAt }: FileRestore): boolean =>
     endedAt === undefined || Date.parse(endedAt) + SECOND > Date.parse(madeAt);
   const ofRun = restores.filter((one) => one.restore === restoredBy && isSince(one));
   const own = ofRun.filter(({ claim }) => claim === uid || claim === `${namespace}/${name}`);
-  const known = own.length > 0 ? own : ofRun.filter(({ claim }) => claim === undefined);
-  return known.length > 0 && known.every(({ phase }) => phase === 'Completed');
+  return own.length > 0 ? own : ofRun.filter(({ claim }) => claim === undefined);
 }

@@ -11,17 +11,8 @@ import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-hand
 import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
 import { idleCopies, lossIn, notesOn, ofUnknownAge } from './claim-notes.ts';
 import { retainLine } from '../model/retain-line.ts';
-import {
-  backupEndOf,
-  diskOf,
-  endOf,
-  type Ground,
-  type Indexed,
-  indexOf,
-  isSince,
-  isOnOwnFolder,
-  isYoung,
-} from './ground.ts';
+import { diskOf, endOf, type Ground, type Indexed, indexOf, isOnOwnFolder, isYoung } from './ground.ts';
+import { RESTORED, restoredFinding } from './restored-claim.ts';
 import { afterEarlierVolume } from './late-start.ts';
 import { withUnnamed } from './unnamed-cluster.ts';
 import { againstNotes } from './against-notes.ts';
@@ -98,7 +89,6 @@ function withoutVolume(claims: readonly ClaimFacts[], at: Indexed): Finding[] {
 const OLD = 'old';
 const EMPTY = 'empty';
 const CLONED = 'cloned';
-const RESTORED = 'restored';
 
 function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   const name = `${claim.namespace}/${claim.name}`;
@@ -288,40 +278,6 @@ function astrayOf(pv: PvFacts, { id, zone }: CloudVolume, { zones, hasOldLabels 
   return pv.unsaidZone && zones.size > 1
     ? `${pv.name} does not say that its volume is in zone ${zone}: a pod may start in another one, and wait there`
     : undefined;
-}
-
-/**
- * A backup that ended after the disaster may hold what was left, or made anew. An expired one tells no time any more. None has what was
- * written last: where the old volume is there, it is the better one.
- */
-function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
-  const { namespace, name, restoredBy } = claim;
-  const own = at.waiting.get(name);
-  // a step has asked about a volume that had lost its claim before the backup
-  const isEarlier =
-    isRestoredByStep(claim) && Date.parse(own?.phaseSince ?? '') < Date.parse(backupEndOf(claim, at) ?? '');
-  if (own && !isEarlier && !at.chosen.has(`${namespace}/${name}`)) {
-    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
-    return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
-  }
-  const bare = at.bare.get(name)?.[0]?.disk.id;
-  // a step has asked about that disk before it restored
-  if (bare !== undefined && !at.chosen.has(`${namespace}/${name}`) && !isRestoredByStep(claim)) {
-    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old disk ${bare} is there, without a PersistentVolume. That one may have newer data. Say which is right: --choose ${namespace}/${name}=${bare}, or --choose ${namespace}/${name}=${claim.volumeName ?? ''}`;
-    return { state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${bare}` };
-  }
-  if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
-  const ended = backupEndOf(claim, at) ?? '';
-  if (ended === '' && at.since !== undefined) {
-    const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
-    const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
-    return { state: 'unseen', text: `${unknown}${told}` };
-  }
-  if (!isSince(ended, at)) return { state: 'ok', text: RESTORED };
-  const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;
-  // the label of a claim does not say in which namespace Velero runs
-  const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
-  return { state: 'bad', text, look };
 }
 
 /** A claim that is younger than its volume was pointed at it: that volume was not made for it. */

@@ -39,16 +39,19 @@ const velero = (kind: string, name: string, more: object): KubeObject => ({
   metadata: { name, namespace: 'velero', labels: { 'velero.io/restore-name': 'r1' } },
   ...more,
 });
-const filesOf = (name: string): KubeObject =>
+const filesOf = (name: string, progress?: object): KubeObject =>
   velero('PodVolumeRestore', name, {
     spec: { pod: { namespace: 'shop', name: 'db-0' }, volume: name },
-    status: { phase: 'Completed' },
+    status: { phase: 'Completed', progress },
   });
 
 it.each([
   ['a provisioner made it, and no files came', 'pvc-new', [], 1],
   ['only the files of an emptyDir came', 'pvc-new', [filesOf('tmp')], 1],
   ['its files came', 'pvc-new', [filesOf('data')], 0],
+  ['its files came, with bytes', 'pvc-new', [filesOf('data', { bytesDone: 9, totalBytes: 9 })], 0],
+  ['its files came, without bytes', 'pvc-new', [filesOf('data', {})], 1],
+  ['only the emptyDir beside it had no bytes', 'pvc-new', [filesOf('data'), filesOf('tmp', {})], 0],
   ['Velero made it over an earlier disk', 'pvc-earlier', [], 0],
 ])('a volume of Ceph under a restored claim: %s', async (_what, name, files, count) => {
   const pv = pvObject({

@@ -165,6 +165,19 @@ tryEach([
     },
   },
   {
+    name: 'somebody has restored the files of a claim, and Velero reports no bytes',
+    says: /Claim blog\/files may be EMPTY/,
+    before: (blog) => blog.define('Backup', 'PodVolumeRestore'),
+    async cause(blog) {
+      await blog.makeDisk('filled');
+      await bindOnDisk(blog, 'filled', RESTORED);
+      const spec = '{targetVolume: {namespace: blog, pvc: files}}';
+      const part = `{kind: PodVolumeRestore, metadata: {name: part, ${RESTORED}}, spec: ${spec}, status: {phase: Completed, progress: {}}}`;
+      await blog.make(backup(hoursAgo(2)), part);
+    },
+    mend: 'accept',
+  },
+  {
     name: 'Velero has put files into an old volume',
     says: /has put files into the old volume of claim blog\/files/,
     async before(blog) {

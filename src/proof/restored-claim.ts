@@ -1,0 +1,47 @@
+import type { ClaimFacts } from '../inventory/claim.ts';
+import { gotNoBytes, isRestoredByStep } from '../inventory/file-restores.ts';
+import type { Finding } from '../model/proof.ts';
+import { backupEndOf, type Indexed, isSince } from './ground.ts';
+
+/** The text of a claim that has the data of a backup. `claimFindings` counts these. */
+export const RESTORED = 'restored';
+
+/**
+ * A backup that ended after the disaster may hold what was left, or made anew. An expired one tells no time any more. None has what was
+ * written last: where the old volume is there, it is the better one.
+ */
+export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
+  const { namespace, name, restoredBy } = claim;
+  const own = at.waiting.get(name);
+  // a step has asked about a volume that had lost its claim before the backup
+  const isEarlier =
+    isRestoredByStep(claim) && Date.parse(own?.phaseSince ?? '') < Date.parse(backupEndOf(claim, at) ?? '');
+  if (own && !isEarlier && !at.chosen.has(`${namespace}/${name}`)) {
+    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old volume ${own.name} waits, with what was written until the disaster. To take that one: --choose ${namespace}/${name}=${own.name}`;
+    return { state: 'bad', text, look: `kubectl describe pv ${own.name}` };
+  }
+  const bare = at.bare.get(name)?.[0]?.disk.id;
+  // a step has asked about that disk before it restored
+  if (bare !== undefined && !at.chosen.has(`${namespace}/${name}`) && !isRestoredByStep(claim)) {
+    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old disk ${bare} is there, without a PersistentVolume. That one may have newer data. Say which is right: --choose ${namespace}/${name}=${bare}, or --choose ${namespace}/${name}=${claim.volumeName ?? ''}`;
+    return { state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${bare}` };
+  }
+  if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
+  // a step has looked at the bytes of its backup
+  if (!isRestoredByStep(claim) && gotNoBytes(claim, at.files, at.pvs.get(claim.volumeName ?? '')?.createdAt ?? '')) {
+    const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look into the volume. If it is empty, restore an earlier backup`;
+    const look = `kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A -l velero.io/restore-name=${restoredBy}`;
+    return { state: 'unseen', text, look };
+  }
+  const ended = backupEndOf(claim, at) ?? '';
+  if (ended === '' && at.since !== undefined) {
+    const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
+    const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
+    return { state: 'unseen', text: `${unknown}${told}` };
+  }
+  if (!isSince(ended, at)) return { state: 'ok', text: RESTORED };
+  const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;
+  // the label of a claim does not say in which namespace Velero runs
+  const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
+  return { state: 'bad', text, look };
+}
