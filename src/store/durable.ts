@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { piecesOf } from '../model/digest.ts';
+import { type LongText, piecesOf } from '../model/long-text.ts';
 import { errnoOf, storeError } from './store-errors.ts';
 
 /** Everything here is only its owner's to read: journals name accounts, objects and addresses. */
@@ -43,7 +43,7 @@ export function syncDirectory(path: string): void {
 }
 
 /** Replaces a file's content in one instant: a reader sees the old text or the new, a crash leaves one of them. */
-export function replaceFile(path: string, text: string): void {
+export function replaceFile(path: string, text: LongText): void {
   withTemporary(path, text, (temporary) => fs.renameSync(temporary, path));
 }
 
@@ -61,7 +61,7 @@ export function createFile(path: string, text: string): boolean {
   return created;
 }
 
-function withTemporary(path: string, text: string, place: (temporary: string) => void): void {
+function withTemporary(path: string, text: LongText, place: (temporary: string) => void): void {
   const directory = dirname(path);
   const temporary = join(directory, `.${randomBytes(8).toString('hex')}.tmp`);
   try {

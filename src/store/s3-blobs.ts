@@ -1,4 +1,5 @@
 import { digestOfText, type Digest } from '../model/digest.ts';
+import { piecesOf } from '../model/long-text.ts';
 import type { Blobs } from '../ports/blobs.ts';
 import { blobDamaged, blobName } from './local-blobs.ts';
 import type { Objects } from './s3-objects.ts';
@@ -10,7 +11,7 @@ export function createS3Blobs(objects: Objects): Blobs {
   return {
     put: async (text) => {
       const digest = digestOfText(text);
-      if (!durable.has(digest)) await objects.put(`blobs/${blobName(digest)}`, text);
+      if (!durable.has(digest)) await objects.put(`blobs/${blobName(digest)}`, [...piecesOf(text)].join(''));
       durable.add(digest);
       return digest;
     },

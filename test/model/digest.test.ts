@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import canonicalize from 'canonicalize';
-import { assert, integer, jsonValue, pre, property, string } from '../property.ts';
+import { assert, jsonValue, pre, property } from '../property.ts';
 import { describe, expect, it } from 'vitest';
-import { digestOf, digestOfText, piecesOf, shortDigest } from '../../src/model/digest.ts';
+import { digestOf, digestOfText, shortDigest } from '../../src/model/digest.ts';
 
 const hashed = (text: string): string => `sha256:${createHash('sha256').update(text).digest('hex')}`;
 
@@ -55,16 +55,6 @@ describe('the digest of a text', () => {
     expect(digestOfText(text)).toBe(hashed(text));
     expect(digestOfText(Buffer.from(text))).toBe(hashed(text));
     expect(shortDigest(digestOfText(text))).toHaveLength(12);
-  });
-
-  it('comes in pieces none of which cuts a character in two', () => {
-    assert(
-      property(string({ unit: 'grapheme' }), integer({ min: 1, max: 7 }), (text, size) => {
-        const pieces = [...piecesOf(text, size)];
-        expect(pieces.join('')).toBe(text);
-        expect(pieces.every((piece) => piece.isWellFormed())).toBe(true);
-      }),
-    );
   });
 });
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Digest } from '../../model/digest.ts';
 import type { Item, Scope } from '../../model/change.ts';
+import { jsonText } from '../../model/long-text.ts';
 import { stepsOf, type Plan, type PlannedPhase, type PlannedStep } from '../../model/plan.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { Approved } from '../planning/cover.ts';
@@ -37,7 +38,7 @@ export class Approvals {
 
   /** Durable before the question that names it. */
   put(phases: readonly PlannedPhase[]): Promise<Digest> {
-    return this.#blobs.put(JSON.stringify({ phases } satisfies ApprovalBlob));
+    return this.#blobs.put(jsonText({ phases } satisfies ApprovalBlob));
   }
 
   accept(phases: readonly PlannedPhase[], since: number): void {

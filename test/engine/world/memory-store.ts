@@ -1,5 +1,6 @@
 import { encodeLines, NO_LINES, type Head } from '../../../src/journal/chain.ts';
 import { digestOfText, type Digest } from '../../../src/model/digest.ts';
+import { piecesOf } from '../../../src/model/long-text.ts';
 import { DrctlError } from '../../../src/model/errors.ts';
 import type { JournalEvent, JournalLine } from '../../../src/model/journal.ts';
 import type { Notice } from '../../../src/ports/host.ts';
@@ -58,7 +59,7 @@ function storeOf(place: MemoryPlace, now: () => number, tell: (notice: Notice) =
     blobs: {
       put: async (text) => {
         const digest = digestOfText(text);
-        place.blobs.set(digest, text);
+        place.blobs.set(digest, [...piecesOf(text)].join(''));
         return digest;
       },
       get: async (digest) => {
