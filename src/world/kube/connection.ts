@@ -2,6 +2,7 @@ import type { KubeConfig, RequestContext } from '@kubernetes/client-node';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { Agent, type Dispatcher } from 'undici';
+import { type Digest, digestOf } from '../../model/digest.ts';
 import { DrctlError, messageOf } from '../../model/errors.ts';
 import type { ClusterAccess } from '../../model/target.ts';
 import { parseYamlValue } from '../../model/yaml.ts';
@@ -39,7 +40,8 @@ export class KubeConnection {
   #authorized: { readonly at: number; readonly is: Promise<Authorized> } | undefined;
   #login: Login | undefined;
   #checked: KubePlace | undefined;
-  readonly #dispatchers = new Set<Dispatcher>();
+  /** By the TLS settings that each was made with. One that is no longer used stays until `close`: requests may still be on it. */
+  readonly #dispatchers = new Map<Digest, Dispatcher>();
 
   constructor(access: ClusterAccess, clock: Clock) {
     this.#access = access;
@@ -82,7 +84,7 @@ export class KubeConnection {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#dispatchers].map((one) => one.destroy()));
+    await Promise.all([...this.#dispatchers.values()].map((one) => one.destroy()));
   }
 
   #load(): Promise<Loaded> {
@@ -96,12 +98,16 @@ export class KubeConnection {
     const { server = '', skipTLSVerify = false } = config.getCurrentCluster() ?? {};
     const context = new Context(server, HttpMethod.GET);
     // As kubectl: no credentials go over plain HTTP. Behind `kubectl proxy` none are needed.
-    if (server.startsWith('http:') && !skipTLSVerify) return { server, headers: {}, dispatcher: this.#keep(context) };
+    if (server.startsWith('http:') && !skipTLSVerify)
+      return { server, headers: {}, dispatcher: this.#keep(digestOf(server), context) };
     try {
       if (program) await this.#logIn(config, program);
+      // before client-node reads the files: one that is renewed in between then counts as new at the next look
+      const tls = await tlsOf(config);
       await config.applySecurityAuthentication(context);
       if (tokenFile !== undefined)
         context.setHeaderParam('Authorization', `Bearer ${(await readFile(tokenFile, 'utf8')).trim()}`);
+      return { server, headers: context.getHeaders(), dispatcher: this.#keep(tls, context) };
     } catch (error) {
       // client-node fails to renew an OIDC token. kubectl does it, and writes the new one into the kubeconfig
       const isOidc = (config.getCurrentUser()?.authProvider as { name?: string } | undefined)?.name === 'oidc';
@@ -111,7 +117,6 @@ export class KubeConnection {
         isOidc ? '. To renew its token, run "kubectl get namespaces" with that context' : '',
       );
     }
-    return { server, headers: context.getHeaders(), dispatcher: this.#keep(context) };
   }
 
   /** Runs the program only when its last credentials have run out. */
@@ -122,12 +127,21 @@ export class KubeConnection {
     config.users = config.users.map((one) => (one.name === name ? { ...one, ...user } : one));
   }
 
-  /** The one before stays until `close`: requests may still be on it. */
-  #keep(context: RequestContext): Dispatcher {
-    const dispatcher = context.getDispatcher() ?? new Agent();
-    this.#dispatchers.add(dispatcher);
+  /** client-node makes a new one each time. That would open up to 64 new connections every minute. */
+  #keep(tls: Digest, context: RequestContext): Dispatcher {
+    const dispatcher = this.#dispatchers.get(tls) ?? context.getDispatcher() ?? new Agent();
+    this.#dispatchers.set(tls, dispatcher);
     return dispatcher;
   }
+}
+
+/** Of all that client-node makes a connection from. */
+async function tlsOf(config: KubeConfig): Promise<Digest> {
+  const [cluster, user] = [config.getCurrentCluster(), config.getCurrentUser()];
+  const files = [cluster?.caFile, user?.certFile, user?.keyFile].map(async (file) =>
+    file ? readFile(file, 'utf8') : '',
+  );
+  return digestOf([{ ...cluster }, user?.certData ?? '', user?.keyData ?? '', await Promise.all(files)]);
 }
 
 interface Loaded {
