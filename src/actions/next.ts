@@ -1,5 +1,7 @@
+import type { Situation } from '../model/action.ts';
 import { snapshotsCommand } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
+import { shortRun } from '../model/short-run.ts';
 
 /** What a person types first when a step is blocked by an object: the line that shows it. */
 export function showLine(kind: string, name?: string, namespace?: string): string {
@@ -57,4 +59,20 @@ export function unusedClaimLine(claim: string): string {
 /** The disks of that cluster then count as the target's own. */
 export function onlyIfLost(cluster: string): string {
   return `only if ${cluster} is the cluster that was lost: --lost-cluster ${cluster}`;
+}
+
+/** The way from a runbook that restores backups to the one that gives claims their old volumes. */
+export function backOnOldVolumes(
+  namespace: string,
+  { run, target, impactAt = 'TIME' }: Pick<Situation, 'run' | 'target' | 'impactAt'>,
+): string[] {
+  const params = ['--target', target, '--param', `namespace=${namespace}`, '--param', 'manifests=FOLDER'];
+  return [
+    ...(run === undefined
+      ? []
+      : [
+          `to use the old volumes, end this run; what it has protected stays so: drctl abort ${shortRun(run)} --because REASON`,
+        ]),
+    `put the claims back on their old volumes: ${commandLine(['drctl', 'run', 'namespace-deleted', ...params, '--incident-start', impactAt])}`,
+  ];
 }

@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { compareIdentity, newServers } from '../engine/cluster/identity.ts';
 import { DrctlError, messageOf } from '../model/errors.ts';
+import { commandLine } from '../model/quote.ts';
 import { stricterOf, type Target, type TargetClass } from '../model/target.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { exitCode } from './report-error.ts';
@@ -54,18 +56,50 @@ export function listTargets(flags: Flags): void {
 
 export async function addTarget(name: string, flags: AddFlags): Promise<void> {
   const tools = toolsFor(flags);
-  if (tools.targets.list().some((one) => one.name === name))
+  const [target, known] = [targetFrom(name, flags), tools.targets.list().find((one) => one.name === name)];
+  if (known && !onlyAddsCloud(target, known))
     throw new DrctlError('TargetExists', 'user', `there is a target "${name}" already`, {
-      nextSteps: [`edit ${tools.targets.file}`, `drctl target pin ${name}`],
+      nextSteps: [
+        ...(known.aws ? [] : [`to give it a region: ${addRegionCommand(known)}`]),
+        `to change it, edit ${tools.targets.file}. Then: drctl target pin ${name}`,
+      ],
     });
-  const target = targetFrom(name, flags);
-  const pinned = flags['no-pin'] ? target : { ...target, pinned: pinsOf(await identityOf(target), new Date()) };
+  const whole = { ...known, ...target };
+  const pinned = flags['no-pin'] ? whole : { ...whole, pinned: await pinsFor(whole) };
   warnOfTwin(pinned, tools.targets.list());
   tools.targets.save(pinned);
   out(
     flags,
     pinned,
     `${name} written to ${tools.targets.file}${flags['no-pin'] ? ', not pinned' : `, pinned to kube-system ${pinned.pinned?.cluster.kubeSystemUid ?? ''}`}`,
+  );
+}
+
+/** A target without a cloud account may get one. All else that the flags say must be as it is. */
+function onlyAddsCloud({ aws, ...others }: Target, known: Target): boolean {
+  return aws !== undefined && known.aws === undefined && isDeepStrictEqual({ ...known, ...others }, known);
+}
+
+function addRegionCommand({ name, cluster, class: is }: Target): string {
+  const flags = ['--class', is, '--kubeconfig', cluster.kubeconfig, '--context', cluster.context];
+  return commandLine(['drctl', 'target', 'add', name, ...flags, '--region', 'REGION']);
+}
+
+/** What is pinned already must still answer: only `target pin` takes another cluster, with a reason. */
+async function pinsFor(target: Target): Promise<NonNullable<Target['pinned']>> {
+  const identity = await identityOf(target);
+  const { aws } = identity;
+  if (!target.pinned) return pinsOf(identity, new Date());
+  const pinned = { ...(aws && { aws }), ...target.pinned };
+  const differences = compareIdentity({ ...target, pinned }, identity);
+  if (differences.length === 0) return pinned;
+  throw new DrctlError(
+    'TargetExists',
+    'user',
+    `target "${target.name}" is pinned to something else: ${differences.join('; ')}`,
+    {
+      nextSteps: [`drctl target check ${target.name}`],
+    },
   );
 }
 

@@ -16,6 +16,8 @@ export class TargetList extends BaseCommand {
 
 export class TargetAdd extends BaseCommand {
   static override summary = 'Write an environment into the configuration and pin who answers there';
+  static override description =
+    'To give a target without a cloud account its region, repeat its command with --region.';
   static override args = NAME;
   static override flags = {
     ...COMMON_FLAGS,

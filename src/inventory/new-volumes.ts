@@ -92,7 +92,7 @@ export function newClaimProblems(own: OwnVolume, live: ClaimFacts | undefined, q
     return [
       {
         code: 'new-claim',
-        text: `${pv.name} (${cloud?.id ?? '?'}) was made at ${cloud?.createTime ?? '?'}, after the incident start at ${impactAt ?? '?'}: ${verdict}, say so in "choose"`,
+        text: `${pv.name} (${cloud?.id ?? '?'}) was made at ${cloud?.createTime ?? '?'}, after the incident start at ${impactAt ?? '?'}: ${verdict}, say so with --choose`,
       },
     ];
   return [];
@@ -168,10 +168,10 @@ function releasedEarlier({ pv }: OwnVolume, { claim, setAside, impactAt, release
   const tolerance = isAlone || impactAt === undefined ? HOUR : SECOND;
   if (pv.phaseSince === undefined || Date.parse(pv.phaseSince) + tolerance >= Date.parse(end)) return [];
   if (impactAt === undefined) {
-    const early = `${pv.name} is ${pv.phase} since ${pv.phaseSince}, and others of its namespace only since ${end}: an earlier deletion may have left it. Say when the disaster began (--incident-start), or name it in "choose"`;
+    const early = `${pv.name} is ${pv.phase} since ${pv.phaseSince}, and others of its namespace only since ${end}: an earlier deletion may have left it. Say when the disaster began (--incident-start), or name it with --choose`;
     return [{ code: 'new-claim', text: early }];
   }
-  const text = `${pv.name} is ${pv.phase} since ${pv.phaseSince}, before the incident start at ${impactAt}: it was not in use when the disaster began. If it began earlier, say so (--incident-start); if it is right, name it in "choose"`;
+  const text = `${pv.name} is ${pv.phase} since ${pv.phaseSince}, before the incident start at ${impactAt}: it was not in use when the disaster began. If it began earlier, begin a new run with that --incident-start; if it is right, name it with --choose`;
   return [{ code: 'new-claim', text }];
 }
 

@@ -89,7 +89,7 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
     return [
       {
         code: 'no-volume',
-        text: `no volume from before the incident start (${impactAt ?? '?'}) answers to ${name}, only what was made since: ${setAside.map(nameOf).join(', ')}; if one of these is right after all, say so in "choose"${elsewhere(claim, survey, 'has its tags too')}`,
+        text: `no volume from before the incident start (${impactAt ?? '?'}) answers to ${name}, only what was made since: ${setAside.map(nameOf).join(', ')}; if one of these is right after all, say so with --choose${elsewhere(claim, survey, 'has its tags too')}`,
       },
     ];
   if (!first && claim.chosen !== undefined && !claim.chosen.startsWith('snap-'))
@@ -112,14 +112,14 @@ function noOne({ claim, candidates, setAside, mode, impactAt, survey }: Question
     return [
       {
         code: 'two-volumes',
-        text: `${over.length} PersistentVolumes of ${name} are on ${claim.chosen ?? ''}: ${over.join(', ')}; say which in "choose"`,
+        text: `${over.length} PersistentVolumes of ${name} are on ${claim.chosen ?? ''}: ${over.join(', ')}; say which with --choose`,
       },
     ];
   if (candidates.length > 1 && !named)
     return [
       {
         code: 'two-volumes',
-        text: `${candidates.length} volumes answer to ${name}: ${candidates.map(nameOf).join(', ')}; say which in "choose"${hintOf()}`,
+        text: `${candidates.length} volumes answer to ${name}: ${candidates.map(nameOf).join(', ')}; say which with --choose${hintOf()}`,
       },
     ];
   return [

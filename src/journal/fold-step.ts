@@ -6,6 +6,8 @@ import { redact } from '../model/redact.ts';
 export interface StepState {
   readonly id: string;
   readonly startedAt: string;
+  /** The line of the journal at which it last began. */
+  readonly beganSeq?: number;
   readonly when: boolean;
   readonly keys?: readonly string[];
   readonly changes: readonly ChangeState[];
@@ -42,7 +44,7 @@ export function stepAfter(before: StepState, line: JournalLine): StepState {
   switch (event.type) {
     case 'step.began': {
       const { end: _end, finishedAt: _finished, endedSeq: _seq, regressed: _regressed, ...again } = before;
-      return { ...again, when: event.when, ...(event.keys && { keys: event.keys }) };
+      return { ...again, beganSeq: line.seq, when: event.when, ...(event.keys && { keys: event.keys }) };
     }
     case 'changes.began':
       return {

@@ -69,7 +69,7 @@ export function openWorld(options: WorldOptions): Promise<World> {
   const kubes = { cluster, argocd: argocd ?? cluster };
   const aws = options.cloud?.(times.heard('aws', apart()), common);
   const kube = (endpoint: 'cluster' | 'argocd'): Kube => kubes[endpoint];
-  const cloud = (): Cloud => aws ?? notConfigured(target.name, 'aws');
+  const cloud = (): Cloud => aws ?? notConfigured(target.name);
   const endpoints: Endpoint[] = [
     'cluster',
     ...(target.argocd ? ['argocd' as const] : []),
@@ -126,7 +126,7 @@ function sameAccess(a: ClusterAccess, b: ClusterAccess): boolean {
 
 /** A world is put together before anybody knows whether it will be asked about AWS. */
 function noCloud(target: string): CloudReader {
-  const refuse = async (): Promise<never> => notConfigured(target, 'aws');
+  const refuse = async (): Promise<never> => notConfigured(target);
   return { volumes: refuse, snapshots: refuse, instances: refuse, permitted: refuse };
 }
 
@@ -171,11 +171,11 @@ function untold(error: unknown): undefined {
   throw error;
 }
 
-function notConfigured(target: string, endpoint: Endpoint): never {
-  throw new DrctlError('NotConfigured', 'user', `target "${target}" names no endpoint "${endpoint}"`, {
+function notConfigured(target: string): never {
+  throw new DrctlError('NotConfigured', 'user', `target "${target}" names no endpoint "aws"`, {
     nextSteps: [
-      `add it: drctl target add ${target} … (see \`drctl target add --help\`)${endpoint === 'aws' ? '. Without disks in AWS, start namespace-deleted or cluster-lost with --param ebs=false' : ''}`,
-      ...(endpoint === 'aws' ? ['if none of its disks is in AWS, leave the step out: --skip STEP --because "…"'] : []),
+      `give it a region: repeat its "drctl target add ${target}" with --region REGION. Without disks in AWS, start namespace-deleted or cluster-lost with --param ebs=false`,
+      'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',
     ],
   });
 }

@@ -7,12 +7,12 @@ const sets = (boxes: Record<string, string>) => ({ with: { boxes } });
 const YES = answers({ moved: 'yes' });
 
 /** A run that has shut a door, put data in place and opened the door, and that waits at its last step. Then the data goes. */
-async function lostAgain(more: Record<string, StepLike> = {}, skip = {}): Promise<Bench> {
+async function lostAgain(more: Record<string, StepLike> = {}, skip = {}, waits = 'last'): Promise<Bench> {
   const stop = { ...sets({ door: 'shut' }), until: 'start' };
   const data = { ...sets({ data: 'old' }), uses: 'toy/bring' };
   const bench = new Bench(runbookOf({ p: { stop, data, start: sets({ door: 'open' }), last: { gate }, ...more } }));
   for (const box of ['door', 'data']) bench.world.set(box, {});
-  await bench.run({ skip, script: answers({ 'last:confirm': 'nobody' }) });
+  await bench.run({ skip, script: answers({ [`${waits}:confirm`]: 'nobody' }) });
   bench.world.set('data', { first: 'empty' });
   return bench;
 }
@@ -134,4 +134,16 @@ test('a runbook without holds warns of a second loss, and asks before it restore
   expect(warnings(bench)).toEqual([expect.stringMatching(/If users had it back and lost it again, that is a SECOND/)]);
   expect(writers(bench)).toHaveLength(3);
   expect(await bench.resume({ script: YES })).toMatchObject({ exit: 'done' });
+});
+
+test('a hold is repeated where its end has begun, and has not got its yes', async () => {
+  const bench = await lostAgain({ start: { ...sets({ door: 'open' }), gate } }, {}, 'start');
+  bench.world.set('door', { first: 'open' });
+  await bench.resume({ script: (one) => (one.step === 'data' ? 'nobody' : YES(one)) });
+  expect([writers(bench), doorOf(bench)]).toEqual([['stop', 'data', 'stop'], 'shut']);
+  bench.world.set('door', { first: 'open' });
+  const result = await bench.resume({ script: answers({ hold: 'nobody', moved: 'yes' }) });
+  expect(result.state.openQuestions.map(({ question }) => question.kind)).toContain('hold');
+  expect(await bench.resume({ script: answers({ hold: 'again', moved: 'yes' }) })).toMatchObject({ exit: 'done' });
+  expect(doorOf(bench)).toBe('open');
 });

@@ -12,12 +12,14 @@ import { counted } from '../../model/counted.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { snapshotsLine } from '../next.ts';
 
+interface Unclear {
+  readonly match: Match;
+  /** The names of its volumes. */
+  readonly several: readonly string[];
+}
+
 /** The manifests hold several PersistentVolumes for the claim, or another one than the cluster or the tags say: pv/rebind does not see them. */
-export function askWhich(
-  unclear: readonly { readonly match: Match; readonly several: readonly string[] }[],
-  dumped: readonly KubeObject[],
-  situation: Situation,
-): Planned {
+export function askWhich(unclear: readonly Unclear[], dumped: readonly KubeObject[], situation: Situation): Planned {
   const dumps = dumped.map(pvFactsOf);
   const [first = '', ...more] = unclear.map(({ match: { claim } }) => `${claim.namespace}/${claim.name}`);
   const names = unclear[0]?.several ?? [];
@@ -28,7 +30,8 @@ export function askWhich(
     effect: 'blocked',
     because: `${names.length} volumes could be that of ${first}: ${names.join(', ')}${others}`,
     next: [
-      ...unclear.slice(0, OFFERED).flatMap(({ match, several }) => offersFor(match, several, dumps, situation)),
+      ...(allDumped(unclear.slice(0, OFFERED), dumps, situation) ??
+        unclear.slice(0, OFFERED).flatMap(({ match, several }) => offersFor(match, several, dumps, situation))),
       ...(unclear.length > OFFERED ? [rest] : []),
     ],
     lasting: true,
@@ -37,6 +40,31 @@ export function askWhich(
 
 /** So many claims get their lines in one question. */
 const OFFERED = 25;
+
+/**
+ * The application was applied before its volumes: each claim has one volume that the manifests show Bound, and otherwise only new ones.
+ * One command then answers for all. Undefined where a cloud, or anything else, has more to tell of a claim.
+ */
+function allDumped(
+  unclear: readonly Unclear[],
+  dumps: readonly PvFacts[],
+  { impactAt }: Situation,
+): string[] | undefined {
+  const flags = unclear.flatMap(({ match: { claim, candidates }, several }) => {
+    const isNew = (name: string): boolean =>
+      candidates.some(({ pv, cloud }) => !cloud && pv?.name === name && isMadeAfter(pv.createdAt, impactAt));
+    const [name, ...more] = several.filter((one) => !isNew(one));
+    const dump = dumps.find((pv) => pv.name === name);
+    const isOld = dump?.phase === 'Bound' && dump.createdAt !== undefined && !isMadeAfter(dump.createdAt, impactAt);
+    const isPlain = isOld && more.length === 0 && candidates.every(({ cloud }) => !cloud);
+    return isPlain ? `--choose ${claim.namespace}/${claim.name}=${dump.name}` : [];
+  });
+  if (flags.length < 2 || flags.length < unclear.length) return undefined;
+  return [
+    'each claim has one volume in the manifests. Its others are NEW, and may lack the data. To take one of those, name it in the command below. See all: drctl volumes',
+    `if the volumes of the manifests are right: ${flags.join(' ')}`,
+  ];
+}
 
 function offersFor(
   { claim, candidates }: Match,

@@ -31,17 +31,24 @@ export function tooLate(
 ): Planned | undefined {
   const there = openOf(matches, databases).find(({ name }) => running.includes(name));
   if (!there) return undefined;
-  const { name, operator } = there;
+  const { name, operator, claims } = there;
   const { kind, versions } = operator;
   const resource = `${operator.resource}.${groupOf(versions[0])}`;
+  const own = matches.filter(({ claim }) => claims.includes(claim.name));
+  const moved = own.filter((one) => one.own && ![undefined, one.own.pv.name].includes(one.live?.volumeName));
+  const isAnew = moved.length > 0 && !own.some(isOnOwnVolume);
+  const state = isAnew
+    ? `, and may be EMPTY: none of its claims is on its old volume, and ${moved.length} ${moved.length === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}`
+    : '';
+  const [leave, note, remove] = [
+    `if it runs with its data: leave it, its operator replaces members itself`,
+    `if it is the old one, write down its primary first. drctl asks for it later: ${commandLine(['kubectl', '-n', namespace, 'get', resource, name, '-o', 'yaml'])}`,
+    `if it began empty, or needs the data of a claim that it has lost: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
+  ];
   return {
     effect: 'blocked',
-    because: `${kind} ${namespace}/${name} is there already. Its operator takes over claims only while that is new, and may begin an empty database on their old volumes`,
-    next: [
-      `if it runs with its data: leave it, its operator replaces members itself`,
-      `if it is the old one, write down its primary first. drctl asks for it later: ${commandLine(['kubectl', '-n', namespace, 'get', resource, name, '-o', 'yaml'])}`,
-      `if it began empty, or needs the data of a claim that it has lost: delete it once its volumes have policy Retain, and make it again after this step: ${commandLine(['kubectl', '-n', namespace, 'delete', resource, name])}`,
-    ],
+    because: `${kind} ${namespace}/${name} is there already${state}. Its operator takes over claims only while that is new, and may begin an empty database on their old volumes`,
+    next: isAnew ? [remove, leave] : [leave, note, remove],
     lasting: true,
   };
 }

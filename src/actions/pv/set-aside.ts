@@ -12,8 +12,7 @@ import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { retainAllLine } from '../../model/retain-line.ts';
-import { shortRun } from '../../model/short-run.ts';
-import { SAY_IMPACT } from '../next.ts';
+import { backOnOldVolumes, SAY_IMPACT } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import { expectedClaimsOf } from './expected-claims.ts';
@@ -210,16 +209,10 @@ function hasSurvivor(judged: readonly Judged[]): boolean {
   return judged.some(({ verdict }) => verdict.is === 'refused' && verdict.survives);
 }
 
-function survivorLines(namespace: string, { run, target, impactAt = 'TIME' }: Situation): string[] {
-  const params = ['--target', target, '--param', `namespace=${namespace}`, '--param', 'manifests=FOLDER'];
+function survivorLines(namespace: string, situation: Situation): string[] {
   return [
     `see what each disk is: drctl volumes --namespace ${namespace}`,
-    ...(run === undefined
-      ? []
-      : [
-          `to use the old volumes, end this run; what it has protected stays so: drctl abort ${shortRun(run)} --because REASON`,
-        ]),
-    `put the claims back on their old volumes: ${commandLine(['drctl', 'run', 'namespace-deleted', ...params, '--incident-start', impactAt])}`,
+    ...backOnOldVolumes(namespace, situation),
     'in a runbook of your own, pv/rebind with "newClaims: replace" does that',
   ];
 }

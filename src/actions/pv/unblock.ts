@@ -109,7 +109,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
       'then resume. namespace-deleted and cluster-lost look for snapshots. In other runbooks, name one with --choose',
     ];
   },
-  'cannot-see-volume': () => ['give the target a region: drctl target add --help'],
+  'cannot-see-volume': () => ['give the target a region: repeat its "drctl target add" with --region'],
   owner: volumeLine,
   size: sizeLines,
   zone: (match) => [...volumeLine(match), ...remakeLines(match, 'if it is the right disk', 'zone')],
@@ -213,7 +213,7 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
       'if its disk is not of Amazon EBS, put a PersistentVolume for it among the manifests of namespace-deleted or cluster-lost',
     ];
   return [
-    'if its disk was of Amazon EBS, give the target a region: drctl target add --help',
+    'if its disk was of Amazon EBS, give the target a region: repeat its "drctl target add" with --region',
     'if you have a saved copy of its PersistentVolume, put it among the manifests, abort this run, and start namespace-deleted, or cluster-lost on a new cluster',
   ];
 }

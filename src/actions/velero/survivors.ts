@@ -8,7 +8,7 @@ import { counted } from '../../model/counted.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
-import { addStepLine, setAsideLine } from '../next.ts';
+import { addStepLine, backOnOldVolumes, setAsideLine } from '../next.ts';
 import { backupNameOf, isLabelOf } from '../../inventory/backup-label.ts';
 import { unlessNoCloud } from '../../inventory/unless-no-cloud.ts';
 
@@ -16,6 +16,8 @@ export interface Survivor extends PvFacts {
   /** EC2 says that its disk was made from a snapshot since the incident start. Velero also makes PersistentVolumes again over old disks. */
   readonly isCopy: boolean;
 }
+
+type Told = Pick<Situation, 'impactAt' | 'backup' | 'run' | 'target'>;
 
 /**
  * Those that may hold data which is better than a backup's. EC2 says of each volume whether it is there (an object may be
@@ -58,7 +60,7 @@ export function refusalBeside(
     readonly backups: readonly { readonly name: string }[];
     readonly evidence: Evidence;
   },
-  when: Pick<Situation, 'impactAt' | 'backup'>,
+  when: Told,
 ): Planned | undefined {
   // a Released copy may have been written to: only a person who names another backup gives that up
   const isGivenUp = (from: string): boolean => when.backup !== undefined && !isLabelOf(when.backup, from);
@@ -148,11 +150,8 @@ export function withoutDisks(
 }
 
 /** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
-export function survived(
-  survivors: readonly PvFacts[],
-  evidence: Evidence,
-  { impactAt, backup }: Pick<Situation, 'impactAt' | 'backup'>,
-): Planned {
+export function survived(survivors: readonly PvFacts[], evidence: Evidence, when: Told): Planned {
+  const { impactAt, backup } = when;
   const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
   const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
   const which = names.slice(0, 3).join(', ');
@@ -161,7 +160,7 @@ export function survived(
       ? {
           because: `${which} survive${names.length === 1 ? 's' : ''}`,
           next: [
-            ...rebindLines(old),
+            ...rebindLines(old, when),
             ...backToLines(backup, old),
             'for claims whose volume is gone: give this step a selector that takes only those',
             'for single members of a StatefulSet on EBS: abort this run, and start the runbook namespace-deleted, which restores them from snapshots',
@@ -184,10 +183,13 @@ const ONLY_OBJECTS =
   'if each claim is on its old volume, restore only the other objects: give this step `volumes: never`, and resume with --accept-definition --because "…"';
 
 /** First the claims get their old volumes. Once they have them, the step can do without volumes. */
-function rebindLines(old: readonly PvFacts[]): string[] {
+function rebindLines(old: readonly PvFacts[], when: Told): string[] {
   const claims = old.flatMap(({ phase, claim }) => (phase === 'Bound' ? [] : (claim ?? [])));
   const [first] = claims;
   if (!first) return [ONLY_OBJECTS];
+  // restored since the incident start, and lost again: such a claim has several volumes, and one plain step cannot tell them apart
+  if (old.some(({ createdAt }) => isMadeAfter(createdAt, when.impactAt)))
+    return backOnOldVolumes(first.namespace, when);
   const names = new Set(claims.flatMap(({ namespace, name }) => (namespace === first.namespace ? name : [])));
   const input = `namespace: ${first.namespace}, claims: [${[...names].join(', ')}]`;
   return [

@@ -25,8 +25,6 @@ export interface QuestionLook extends Look {
 
 /** The prompt, an error below it, and a line that stays free. */
 const BELOW = 3;
-/** Evidence that is shorter says nothing: then it is left to `?`. */
-const FEWEST = 4;
 
 /** A question on one screen: what is asked, what to compare, and what each answer does. */
 export function questionPage(question: Question, look: QuestionLook): string[] {
@@ -49,7 +47,8 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
   const room = rows - above.length - answers.length - BELOW;
   // nothing of what a yes does may be cut, and on a full screen only the end is seen
   if (room < -1) return [...above, ...answers, ...asked];
-  const table = cutTo(whole, room - 1);
+  // the title and the head of a table say nothing without a row: then it is left to `?`
+  const table = first && evidenceLines(first, width, '', 1).length < room ? cutTo(whole, room - 1) : [];
   const found =
     card?.found === undefined || question.text.includes(card.found)
       ? []
@@ -180,7 +179,5 @@ function decideText(card: Card | undefined, now: number): string[] {
 
 function cutTo(lines: readonly string[], room: number): readonly string[] {
   if (lines.length <= room) return lines;
-  // the title and the head of a table say nothing without a row
-  if (room < FEWEST) return [];
   return [...lines.slice(0, room - 1), `... ${lines.length - room + 1} more lines: type ?`];
 }

@@ -22,8 +22,10 @@ export async function markHoldsAgain(regressed: readonly Instance[], context: Ru
     for (const hold of over) {
       const wanted = await wantedBy(hold, context);
       if (wanted === undefined) continue;
-      // only a step that has taken it back before will do that again
-      const isTakenBack = wanted.some((change) => isTakenFurther(change, hold, context));
+      // a step that has ended takes it back again only if it has done that before
+      const isTakenBack =
+        endsOf(hold, context.recorder.state).some((end) => !hasEnded(end)) ||
+        wanted.some((change) => isTakenFurther(change, hold, context));
       (isTakenBack && canEndAgain(hold, context) ? again : left).push(hold);
     }
     for (const hold of again.filter(({ id }) => context.recorder.state.steps[id]?.regressed === undefined)) {

@@ -11,10 +11,11 @@ export function endsOf({ step }: Instance, { steps }: Pick<RunState, 'steps'>): 
   return Object.values(steps).filter(({ id, keys = [] }) => baseOf(id) === step.until && keys.length === 0);
 }
 
-/** A hold is over once the step that ends it has begun. It holds again if it was done again, and that step waits to be done again too. */
+/** A hold is over once the step that ends it has begun. It holds again if it was done again since, and that step has still to do its work. */
 export function isHoldOver(hold: Instance, state: Pick<RunState, 'steps'>): boolean {
   const since = state.steps[hold.id]?.endedSeq ?? 0;
   const waits = (end: StepState): boolean =>
-    hasEnded(end) && end.regressed !== undefined && Math.max(end.endedSeq ?? 0, end.changes.at(-1)?.seq ?? 0) < since;
+    (!hasEnded(end) || end.regressed !== undefined) &&
+    Math.max(end.beganSeq ?? 0, end.endedSeq ?? 0, end.changes.at(-1)?.seq ?? 0) < since;
   return !endsOf(hold, state).every(waits);
 }

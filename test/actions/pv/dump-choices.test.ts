@@ -44,6 +44,22 @@ it('all claims that have two volumes are asked about at once', async () => {
   expect(planned).toMatchObject({ because: expect.stringContaining('2 more claims'), next: { length: 6 } });
 });
 
+it.each<[string, string, PvOptions, boolean]>([
+  ['were Bound before the incident', OLDER, {}, true],
+  ['were Released', OLDER, { phase: 'Released' }, false],
+  ['are of after the incident too', '2026-11-20T10:01:00Z', {}, false],
+])(
+  'beside new volumes, one command takes all dumped ones only if it is plain: they %s',
+  async (_, madeAt, more, isOne) => {
+    const claims = ['a', 'b'].map((name) => ({ name, claim: `shop/${name}` }));
+    const planned = await planWith(
+      claims.map(({ name, claim }) => dumpOf(madeAt, { claim, name: `old-${name}`, handle: `old-${name}`, ...more })),
+      claims.map(({ name, claim }) => dumpOf('2026-11-20T10:05:00Z', { claim, name, handle: name })),
+    );
+    expect(JSON.stringify(planned).includes('--choose shop/a=old-a --choose shop/b=old-b')).toBe(isOne);
+  },
+);
+
 it('a chosen dump whose disk is gone says so', async () => {
   const dump = dumpOf(OLDER, { driver: 'ebs.csi.aws.com', handle: 'vol-9' });
   expect(blockedBecause(await planWith(dump, [], { 'shop/data-kafka-0': 'pv-b' }))).toContain('was on vol-9');

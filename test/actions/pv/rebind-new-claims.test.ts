@@ -246,7 +246,7 @@ describe('pv/rebind recognises a new volume by evidence, or asks', () => {
   const cases: { why: string; says: string; still: Still; with?: Json; situation?: object }[] = [
     {
       why: 'nobody said when the disaster began',
-      says: '2 volumes answer to shop/data-kafka-0: pv-0 (vol-0), pv-new (vol-new); say which in "choose", or when the disaster began',
+      says: '2 volumes answer to shop/data-kafka-0: pv-0 (vol-0), pv-new (vol-new); say which with --choose, or when the disaster began',
       still: newClaimsWorld(),
       situation: {},
     },

@@ -49,7 +49,7 @@ it.each([
   ['Bound', 'give this step `volumes: never`'],
 ] as const)('the first advice for an old volume that is %s can be pasted', (phase, advice) => {
   const old = pvFactsOf(pvObject({ claim: 'shop/files', phase }));
-  const planned = survived([old], { title: 'Volumes', columns: [], rows: [] }, {});
+  const planned = survived([old], { title: 'Volumes', columns: [], rows: [] }, { target: 'prod' });
   expect(planned.effect === 'blocked' && planned.next[0]).toContain(advice);
 });
 
@@ -155,12 +155,25 @@ it.each([
   ['2026-11-01T00:00:00Z', 'survives'],
 ])('of a Bound volume that was made at %s, a refusal says: %s', (createdAt, said) => {
   const facts = { ...pvFactsOf(pvObject({ phase: 'Bound' })), createdAt };
-  expect(blockedBecause(survived([facts], { title: 'Backups', columns: [], rows: [] }, { impactAt }))).toContain(said);
+  expect(
+    blockedBecause(survived([facts], { title: 'Backups', columns: [], rows: [] }, { impactAt, target: 'prod' })),
+  ).toContain(said);
 });
 
 it('only a person who has named a backup is told how to leave a volume that survives', () => {
   const told = (more: object) =>
-    JSON.stringify(survived([pvFactsOf(pvObject())], { title: '', columns: [], rows: [] }, { impactAt, ...more }));
+    JSON.stringify(
+      survived([pvFactsOf(pvObject())], { title: '', columns: [], rows: [] }, { impactAt, target: 'prod', ...more }),
+    );
   expect(told({})).not.toContain('delete pv');
   expect(told({ backup: 'nightly' })).toMatch(/Retain.* > pv-0.yaml && kubectl delete pv pv-0/);
+});
+
+it('a restored volume that has lost its claim again leads to the runbook that tells volumes apart', () => {
+  const again = { ...pvFactsOf(pvObject()), createdAt: AFTER };
+  const planned = survived([again], { title: '', columns: [], rows: [] }, { impactAt, target: 'prod', run: 'r1' });
+  expect(planned.effect === 'blocked' && planned.next.slice(0, 2)).toEqual([
+    expect.stringContaining('drctl abort r1'),
+    expect.stringContaining(`drctl run namespace-deleted --target prod --param namespace=shop`),
+  ]);
 });
