@@ -2,17 +2,17 @@ import { isOfOldVolume } from '../inventory/copies.ts';
 import { isThere, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { fieldOf, textAt } from '../inventory/fields.ts';
 import { lastFileBackups } from '../inventory/file-backups.ts';
-import { recentAmong, recentSnapshots } from '../inventory/lately.ts';
+import { RECENT, recentAmong, recentSnapshots } from '../inventory/lately.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { claimIn, lentAmong, type Stray, taggedDisks } from '../inventory/strays.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { csiObjects } from '../inventory/volume-snapshots.ts';
 import type { Situation } from '../model/action.ts';
+import { BACKUP_TAG } from '../model/owner-tags.ts';
 import type { CloudSnapshot } from '../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../ports/read-world.ts';
-import { goneDisks } from './cloud-disks.ts';
-import { BACKUP_TAG } from './velero/copied-disks.ts';
+import { goneDisks, ifConfigured } from './cloud-disks.ts';
 
 /** How a reason begins that is about a failed read, and not about the recovery. */
 export const UNREAD = 'drctl cannot read';
@@ -83,11 +83,24 @@ export async function leftData(place: Place, world: ReadWorld): Promise<LeftData
       ...volumeSnapshots(csi ?? [], place),
     ].filter(({ claim }) => !moved.has(`${namespace}/${claim}`)),
   ];
-  const unread = [files ? [] : 'the file backups of Velero', csi ? [] : 'VolumeSnapshots and their contents'].flat();
+  const unread = [
+    files ? [] : 'the file backups of Velero',
+    csi ? [] : 'VolumeSnapshots and their contents',
+    (await lacksCloud(place, world)) ? 'the snapshots of EC2 (the target has no region)' : [],
+  ].flat();
   return {
     left,
     unread: unread.map((what) => `${UNREAD} ${what}, which may show a lost claim of ${namespace}`),
   };
+}
+
+/** A claim is on a new volume of EBS, and the target cannot ask EC2 for the snapshots of an earlier one. */
+async function lacksCloud({ namespace, began, impactAt, volumes }: Place, world: ReadWorld): Promise<boolean> {
+  const since = impactAt === undefined ? began - RECENT : began;
+  const isNew = ({ claim, phase, createdAt = '' }: PvFacts): boolean =>
+    claim?.namespace === namespace && phase === 'Bound' && Date.parse(createdAt) > since;
+  const [id] = volumes.flatMap((pv) => (isNew(pv) ? (ec2VolumeIdOf(pv.handle) ?? []) : []));
+  return id !== undefined && (await ifConfigured(world, { ids: [id] })) === undefined;
 }
 
 /** `others` are the snapshots of the same disk. */

@@ -13,12 +13,11 @@ import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
-import { STEP_TAG } from '../model/owner-tags.ts';
+import { BACKUP_TAG, STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { ifConfigured } from './cloud-disks.ts';
 import { type Left, type Place, UNREAD } from './left-data.ts';
-import { BACKUP_TAG } from './velero/copied-disks.ts';
 
 /** A Bound claim of which something else is left too. */
 interface Doubted {

@@ -1,3 +1,4 @@
+import { BACKUP_TAG } from '../model/owner-tags.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 
 /** Whose an EC2 volume is. One account serves many clusters, and two of them may have the same namespaces and claims. */
@@ -46,6 +47,11 @@ export function diskOwnerOf(
   if (own.name === undefined && own.seen?.length === 0 && own.lost === undefined)
     return { is: 'other', because: `${tags}, and the volumes of this one name none`, isAssumed: true };
   return { is: known.length === 0 && !isLost ? 'other' : 'unclear', because: tags };
+}
+
+/** Velero has restored this disk. Its tags are those of the original, so they do not tell which cluster has restored it, and uses it. */
+export function hasCopiedTags({ snapshotId, tags }: Pick<CloudVolume, 'snapshotId' | 'tags'>): boolean {
+  return snapshotId !== undefined && BACKUP_TAG in tags;
 }
 
 export function isAssumed(owner: DiskOwner): boolean {

@@ -6,7 +6,7 @@ import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume } from '../po
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { claimFactsOf } from './claim.ts';
 import { isChosenFor } from './choices.ts';
-import { clusterNamesOf, diskOwnerOf, type ClusterNames, type DiskOwner } from './disk-owner.ts';
+import { clusterNamesOf, diskOwnerOf, hasCopiedTags, type ClusterNames, type DiskOwner } from './disk-owner.ts';
 import { pvFactsOf, type PvFacts } from './persistent-volume.ts';
 import { rawDisksOf } from './raw-use.ts';
 import { withSaved } from './saved-volumes.ts';
@@ -95,10 +95,25 @@ export async function disksOfNamespace(
     const isLeft = isElsewhere && !isTaken(pv, { impactAt, now: targetTime(world) });
     return isLeft || !isThere(disk.volume)
       ? []
-      : [{ ...disk, ...(pv && { pv }), ...(raw.has(disk.volume.id) && { isRaw: true as const }) }];
+      : [
+          {
+            ...disk,
+            ...(pv ? { pv } : ownerOfCopy(disk, choices)),
+            ...(raw.has(disk.volume.id) && { isRaw: true as const }),
+          },
+        ];
   });
   const there = new Set(disks.map(({ volume }) => volume.id));
   return { disks, drivers, gone: ids.filter((id) => !there.has(id)) };
+}
+
+/** Staging is often restored from the backups of production. A machine that has such a copy may be a node of staging. */
+function ownerOfCopy({ volume, owner }: Disk, choices: Situation['choices'] = {}): Pick<Disk, 'owner'> {
+  const machine = volume.attachments.find(({ state }) => state !== 'detached')?.instance;
+  const isChosen = Object.values(choices).includes(volume.id);
+  if (owner.is !== 'target' || machine === undefined || isChosen || !hasCopiedTags(volume)) return { owner };
+  const because = `Velero has copied its tags, it has no PersistentVolume here, and ${machine} has it`;
+  return { owner: { is: 'unclear', because } };
 }
 
 /** Also one on EFS: then disks in EC2 may have lost their PersistentVolumes. */

@@ -8,6 +8,9 @@ export const OWNER_TAGS = {
   pv: 'kubernetes.io/created-for/pv/name',
 } as const;
 
+/** Velero's plugin for AWS writes it on each snapshot, beside the tags of the volume. Each disk that it restores gets all of them (velero-plugin-for-aws, volume_snapshotter.go). */
+export const BACKUP_TAG = 'velero.io/backup';
+
 /** drctl's own, on a disk that a person gave to another claim (`ebs/note-claim`). Together they win over those of the provisioner. */
 export const MOVED_TAGS = { namespace: 'drctl/pvc/namespace', name: 'drctl/pvc/name' } as const;
 

@@ -82,7 +82,11 @@ export async function standingHolds(target: Target, tools: Pick<Toolbox, 'openWo
     try {
       const endpoints = target.argocd ? (['cluster', 'argocd'] as const) : (['cluster'] as const);
       const looks = endpoints.flatMap((endpoint) =>
-        PLACES.map(async (place) => named(await holdsAt(world.kube(endpoint), place, target), target[endpoint])),
+        PLACES.map(async (place) => {
+          const found = named(await holdsAt(world.kube(endpoint), place, target), target[endpoint]);
+          const isBesideHub = endpoint === 'cluster' && target.argocd !== undefined && place.note === HOLD_NOTES.freeze;
+          return isBesideHub ? withoutHub(found, name) : found;
+        }),
       );
       // a cloud that is slow must not hide what the cluster says
       const tags = Promise.race([taggedDisks(name, world), tooLate]).catch((error: unknown) => ({
@@ -131,6 +135,17 @@ function withHomes(found: Found['holds'], target: string): StandingHold[] {
 
 function endProtection(target: string): string {
   return `drctl run end-protection --target ${target}`;
+}
+
+/** A target that names a hub starts only the Argo CD of the hub. Where the hub is this cluster, its own row replaces this one. */
+function withoutHub({ holds, unseen }: Found, target: string): Found {
+  const other = (command: string): string =>
+    `${command.replace(endProtection(target), endProtection('OTHER'))} # OTHER is a target for this cluster without --argocd-context: this is of the cluster's own Argo CD`;
+  const own = holds.map(({ hold, ...one }) => ({
+    ...one,
+    hold: { ...hold, ...(hold.command !== undefined && { command: other(hold.command) }) },
+  }));
+  return { holds: own, unseen };
 }
 
 /** Its commands name the cluster that they are for. */

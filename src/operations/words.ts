@@ -190,6 +190,7 @@ async function clearedLease(
   try {
     return await clearLease({
       run,
+      store: await tools.store(),
       epoch: journal.epoch,
       world,
       door,

@@ -64,7 +64,9 @@ export function openWorld(options: WorldOptions): Promise<World> {
   const cluster = openKube(target.cluster, times.heard('api', transport), common);
   // one cluster named twice is one connection
   const same = target.argocd && sameAccess(target.argocd, target.cluster);
-  const argocd = target.argocd && (same ? cluster : openKube(target.argocd, apart(), common));
+  const argocd =
+    target.argocd &&
+    (same ? cluster : openKube(target.argocd, apart(), { ...common, place: 'the cluster of Argo CD' }));
   // Argo CD lives in the cluster that it deploys to, where the target does not say otherwise.
   const kubes = { cluster, argocd: argocd ?? cluster };
   const aws = options.cloud?.(times.heard('aws', apart()), common);

@@ -223,3 +223,14 @@ it('a protected disk counts for the claim of its PersistentVolume, and not for a
   const world = stillWorld({ objects: [old({ phaseSince: '2026-03-01T00:00:00Z' }), bound, claim], volumes });
   expect(await waitingAnywhere(world, { impactAt: IMPACT, target: 'prod', atStake: ['shop'] })).toEqual([]);
 });
+
+it.each([
+  ['of EBS', 'after', {}, true],
+  ['of EBS', 'before', {}, false],
+  ['of another driver', 'after', { driver: 'driver.longhorn.io', handle: 'a' }, false],
+])('without AWS, a claim is on a volume %s from %s the incident start', async (_, when, more, waits) => {
+  const pv = pvObject({ name: 'pv-new', handle: 'vol-new', uid: 'new-uid', phase: 'Bound', ...more });
+  const creationTimestamp = when === 'after' ? late.createTime : '2026-01-01T00:00:00Z';
+  const objects = [{ ...pv, metadata: { ...pv.metadata, creationTimestamp } }, claim];
+  expect((await found({ objects, noCloud: true })).join().includes('cannot read the snapshots of EC2')).toBe(waits);
+});

@@ -198,3 +198,18 @@ it('what was stopped under the same name for the cluster of its Argo CD is never
   const pinned = { cluster: identity('east-000-1'), argocd: identity('hub00000-1'), servers: [], pinnedAt: '' };
   expect(ownClusterOf({ pinned }, ['hub00000', '0ld0ld00', 'hub'])?.lost).toEqual(['0ld0ld00', 'hub']);
 });
+
+it.each([
+  ['another cluster', false, 'OTHER'],
+  ['this cluster', true, 'east'],
+])("of the cluster's own Argo CD, where the target names %s as its hub", async (_, isSame, target) => {
+  const marks = { 'drctl/freeze': '{"automated":{}}', 'holder.drctl/east-000': mark('east/freeze') };
+  const own = stillWorld({ objects: [held('Application', 'shop', marks)] });
+  const hub = isSame ? own : stillWorld({ objects: [] });
+  const world: ReadWorld = { ...own, kube: (endpoint) => (endpoint === 'argocd' ? hub : own).kube('cluster') };
+  const { holds } = await standingHolds(
+    { ...EAST, argocd: { kubeconfig: '/k', context: 'hub' } },
+    { openWorld: () => Promise.resolve({ world, door: {} as Door, close: () => Promise.resolve() }) },
+  );
+  expect(holds.map(({ command }) => command)).toEqual([expect.stringContaining(`end-protection --target ${target}`)]);
+});

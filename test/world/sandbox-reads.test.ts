@@ -93,3 +93,13 @@ test('an unknown field is refused, not dropped', async () => {
     trouble: 'invalid',
   });
 });
+
+test('a refusal says when it is the cluster of Argo CD that refuses', async () => {
+  const { world, close } = await at.open('sandbox', 'default', 'sandbox-viewer');
+  const secrets = world.kube('argocd').list('v1', 'Secret', {});
+  await expect(secrets).rejects.toMatchObject({
+    trouble: 'forbidden',
+    message: expect.stringContaining('on the cluster of Argo CD: '),
+  });
+  await close();
+});

@@ -11,12 +11,12 @@ import { grantOf } from './misbehaving-api.ts';
 export async function startSandboxWorld(clock: Clock = systemClock) {
   const dir = mkdtempSync(join(tmpdir(), 'drctl-world-'));
   const sandbox = await Sandbox.start({ dir });
-  const open = (context = 'sandbox', profile = 'default') =>
+  const open = (context = 'sandbox', profile = 'default', hub = context) =>
     openWorld({
       target: {
         name: 'sandbox',
         cluster: { kubeconfig: join(dir, 'kubeconfig'), context },
-        argocd: { kubeconfig: join(dir, 'kubeconfig'), context },
+        argocd: { kubeconfig: join(dir, 'kubeconfig'), context: hub },
       },
       cloud: awsCloud({
         region: 'eu-central-1',

@@ -4,9 +4,9 @@ import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import type { Situation } from '../../model/action.ts';
+import { BACKUP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { BACKUP_TAG } from '../velero/copied-disks.ts';
 import { newestOfEach } from './choose-snapshot.ts';
 
 /** After a deletion the newest snapshot is the best one. Where the incident has damaged data first, it is not. */

@@ -1,5 +1,6 @@
 import type { Candidate, ExpectedClaim } from '../../inventory/candidate.ts';
 import { clusterText } from '../../inventory/cluster-note.ts';
+import { hasCopiedTags } from '../../inventory/disk-owner.ts';
 import type { Match } from '../../inventory/match.ts';
 import { isOfOtherClaim, otherClaimText } from '../../inventory/other-claim.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -18,6 +19,11 @@ export function chooseLines({ claim, candidates, setAside }: Match): readonly st
     const name = (isShared ? one.pv?.name : undefined) ?? nameOf(one);
     return `if ${newer.has(nameOf(one)) ? 'the NEW volume ' : ''}${name}${madeText(one, claim)} is right: --choose ${claim.namespace}/${claim.name}=${name}`;
   });
+  const [only] = there;
+  if (there.length === 1 && only && mayBeOthers(only))
+    lines.push(
+      `if another cluster uses it, make a disk of your own: --choose ${claim.namespace}/${claim.name}=${only.cloud?.snapshotId ?? ''}`,
+    );
   // one handle may stand for two addresses
   const dump = claim.dumps?.get(claim.dumpedOn ?? '');
   if (
@@ -30,13 +36,18 @@ export function chooseLines({ claim, candidates, setAside }: Match): readonly st
   return lines.length === 0 ? ['see what each disk is: drctl volumes'] : lines;
 }
 
+function mayBeOthers({ pv, cloud }: Candidate): boolean {
+  return !pv && cloud !== undefined && hasCopiedTags(cloud);
+}
+
 function madeAt({ pv, cloud }: Candidate): string {
   return cloud?.createTime ?? pv?.createdAt ?? '';
 }
 
 function madeText(one: Candidate, claim: ExpectedClaim): string {
   const whose = clusterText(one.cloud);
-  const tagged = whose === undefined ? '' : `, ${whose}`;
+  const said = whose === undefined ? '' : `, ${whose}`;
+  const tagged = mayBeOthers(one) ? `${said}, restored by Velero, perhaps for another cluster` : said;
   const copy = one.cloud?.snapshotId === undefined ? '' : ` from ${one.cloud.snapshotId}`;
   const used =
     one.pv?.phase === 'Bound'

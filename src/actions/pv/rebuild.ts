@@ -18,7 +18,7 @@ import { counted } from '../../model/counted.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
-import { isOwnCopy, rehearsedText } from '../ebs/own-copies.ts';
+import { rehearsedText } from '../ebs/own-copies.ts';
 import { mindOf, warnsOfBlocks } from '../minds.ts';
 import { otherDisks, showLine } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
@@ -69,6 +69,7 @@ import {
 } from './wanted-claims.ts';
 import { takenTwice, usedAlready } from './shared-disks.ts';
 import { unplacedText } from './unplaced-pods.ts';
+import { copiedTagsText, unclearText } from './shared-account.ts';
 
 interface Seen {
   readonly survey: Survey;
@@ -265,7 +266,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
       unplacedText(given.namespace, placesOf(options, found), seen.manifests, seen.survey.nodes),
-      unclearText(found, seen.survey, situation),
+      unclearText(found, seen.survey, situation) ?? copiedTagsText(undumped(found)),
     ),
     evidence,
   };
@@ -302,26 +303,6 @@ function askForManifests(unsaid: readonly string[], given: Wanted, evidence: Evi
     ],
     evidence,
   };
-}
-
-/** The question is about writing to them. It shows this as a note, which a small screen never leaves out. */
-function unclearText(found: readonly Found[], { cloud }: Survey, situation: Situation): string | undefined {
-  const unclear = found.flatMap(({ bare: { disk, dump } }) =>
-    disk && cloud?.unclear?.includes(disk.id) && (disk.clusters.length > 0 || (!dump && !isOwnCopy(disk, situation)))
-      ? [disk]
-      : [],
-  );
-  const [first] = unclear.toSorted((a, b) => b.clusters.length - a.clusters.length);
-  if (!first) return undefined;
-  const more = unclear.length === 1 ? '' : ` and ${unclear.length - 1} more`;
-  if (first.clusters.length > 0)
-    return `By its tags ${first.id} is of cluster ${first.clusters.join(' and ')}: if that one lives, its data is written over`;
-  return `No tag names the cluster of ${first.id}${more}. If another cluster of this account uses ${unclear.length === 1 ? 'it' : 'one of them'}, say no: its data would be written over. Ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${patternOf(unclear)}`;
-}
-
-/** More than two ids make the command too long. It then prints all ids, and a person compares them with the table. */
-function patternOf(disks: readonly CloudVolume[]): string {
-  return disks.length > 2 ? `-o 'vol-[0-9a-f]*'` : disks.map(({ id }) => `-e ${id}`).join(' ');
 }
 
 function lostText(found: readonly Found[], { cloud }: Survey): string {

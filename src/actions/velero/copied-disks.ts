@@ -1,5 +1,6 @@
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { unlessNoCloud } from '../../inventory/unless-no-cloud.ts';
+import { BACKUP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import type { BackupFacts } from './survey.ts';
@@ -7,8 +8,6 @@ import type { BackupFacts } from './survey.ts';
 /** By backup: the EC2 volume that it has a copy of, by the claim that it was made for. */
 export type CopiedDisks = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
-/** Velero's plugin for AWS writes it on each snapshot, beside the tags of the volume (velero-plugin-for-aws, volume_snapshotter.go). */
-export const BACKUP_TAG = 'velero.io/backup';
 /** So many of the newest are enough to compare the chosen one with the one before it. */
 const NEWEST = 50;
 /** The snapshots of so many are counted. */

@@ -1,7 +1,8 @@
+import { BACKUP_TAG } from '../../model/owner-tags.ts';
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Chosen } from './choose-backup.ts';
-import { BACKUP_TAG, takenBy, withoutNamesakes } from './copied-disks.ts';
+import { takenBy, withoutNamesakes } from './copied-disks.ts';
 import { type BackupFacts, concerns } from './survey.ts';
 
 /** By backup: the other cluster that the tags of its snapshots name. Clusters that share a bucket see each other's backups. */

@@ -1,6 +1,7 @@
+import { BACKUP_TAG } from '../../model/owner-tags.ts';
 import { counted } from '../../model/counted.ts';
 import { commandLine } from '../../model/quote.ts';
-import { BACKUP_TAG, type CopiedDisks, type SnapshotsLeft } from './copied-disks.ts';
+import { type CopiedDisks, type SnapshotsLeft } from './copied-disks.ts';
 import type { BackupFacts } from './survey.ts';
 
 interface Copies {

@@ -113,7 +113,8 @@ async function wayBack(
   const reverse = kind.reverse?.(change, done.result ?? null);
   if (!reverse) return 'drctl undo cannot set this back';
   const found = await kind.probe(change, world, done.sentAt);
-  if (found !== 'done') return found === 'absent' ? AS_BEFORE : 'it was changed again since';
+  const orMoved = change.object.endpoint === 'argocd' ? ', or the target names another Argo CD now' : '';
+  if (found !== 'done') return found === 'absent' ? AS_BEFORE : `it was changed again since${orMoved}`;
   return (await kind.writtenSince?.(change, world)) ?? reverse;
 }
 

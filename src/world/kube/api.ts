@@ -24,6 +24,8 @@ export interface KubeApiOptions extends ReadOptions {
   readonly userAgent: string;
   readonly clock: Clock;
   readonly timeoutMs?: number;
+  /** For refusals, where this is not the cluster of the target: `the cluster of Argo CD`. */
+  readonly place?: string;
 }
 
 /** What a pod or a Service is asked through the API server. */
@@ -114,7 +116,9 @@ export class KubeApi {
     const incoming = await this.#send(call, transport, userAgent);
     const answer = kubeAnswerOf(incoming, this.#options.clock.now());
     if ('failure' in answer && answer.failure.trouble === 'unauthorized') this.connection.stale();
-    return answer;
+    const { place } = this.#options;
+    if (place === undefined || !('failure' in answer) || answer.failure.trouble !== 'forbidden') return answer;
+    return { ...answer, failure: { ...answer.failure, reason: `on ${place}: ${answer.failure.reason}` } };
   }
 
   async #send(call: KubeCall, transport: Transport, userAgent: string): Promise<Incoming> {

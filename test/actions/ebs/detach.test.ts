@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
+import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { detachVolume, ec2Detach } from '../../../src/changes/ec2-detach.ts';
@@ -83,4 +84,44 @@ it('takes no disk from its machine that another target protects', async () => {
   expect(await plan(world('stopped', { volumes }))).toMatchObject({
     guards: [{ name: 'other-target', object: 'far' }],
   });
+});
+
+it.each<[string, Still, Record<string, string>, boolean]>([
+  ['may be of staging', {}, {}, false],
+  ['a person has chosen', {}, { 'shop/db': 'vol-0' }, true],
+  ['has a PersistentVolume here', { objects: [pvObject({ claim: 'shop/db', handle: 'vol-0' })] }, {}, true],
+])('a copy that Velero has made, and that %s', async (_, more, choices, isOurs) => {
+  const tags = { ...disk().tags, KubernetesCluster: 'old', 'velero.io/backup': 'nightly' };
+  const still = world('stopped', { objects: [], volumes: [{ ...disk(), snapshotId: 'snap-0', tags }], ...more });
+  const situation = { cluster: { uid: 'u', hasArgocd: false, servers: [], lost: ['old'] }, choices };
+  for (const action of [ebsDetach, ebsMark])
+    expect((await planIn(action, { namespace: 'shop' }, still, situation)).effect === 'changes').toBe(isOurs);
+});
+
+it.each([
+  [{ 'velero.io/backup': 'nightly' }, true],
+  [{}, false],
+])('pv/rebuild warns of a copy with the tags %o: %s', async (more, warns) => {
+  const copy = {
+    ...disk(),
+    attachments: [],
+    snapshotId: 'snap-0',
+    tags: { ...disk().tags, KubernetesCluster: 'old', ...more },
+  };
+  const claim =
+    'apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: db}\nspec: {accessModes: [ReadWriteOnce], storageClassName: gp3}';
+  const gp3 = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'gp3' },
+    provisioner: 'ebs.csi.aws.com',
+  };
+  const still = { objects: [nodeObject(), gp3], volumes: [copy], files: [{ path: '/m/claim.yaml', text: claim }] };
+  const cluster = { uid: 'u', hasArgocd: false, servers: [], lost: ['old'] };
+  const planned = await planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, still, {
+    cluster,
+    choices: { 'shop/db': 'vol-0' },
+  });
+  expect(planned.effect).toBe('changes');
+  expect(JSON.stringify(planned).includes('If it did that for another cluster, say no')).toBe(warns);
 });
