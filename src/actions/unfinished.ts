@@ -67,7 +67,7 @@ export function tooEarlyFor(name: string, waiting: readonly string[]): TooEarly 
 function adviceFor(waiting: readonly string[]): string[] {
   const seen = waiting.filter((one) => !one.startsWith(UNREAD));
   const toRead =
-    'renew your credentials, give the target a region if it lacks one, or ask for the rights that this prints. Then resume: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
+    'renew your credentials, give the target a region if it lacks one, or get the missing rights. Then resume. This prints the rights: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
   // to start a workload is right only once no claim waits
   const toFinish = seen.some(isOfData)
     ? 'finish the recovery first, and start nothing by hand. Override only if nobody needs the old data. Only one run works at a time. So if the recovery is another run, pause this one and end it with drctl abort. See what is not on its volume: drctl volumes'

@@ -94,7 +94,7 @@ function warnOfHub({ target, missing }: RbacFlags, tools: Toolbox): void {
   if (!hub) return;
   const unasked = missing === true ? ' That cluster was not asked; drctl plan says what is missing there.' : '';
   process.stderr.write(
-    `warning: Argo CD runs on another cluster, context ${hub.context}. The rules for argoproj.io and for the namespace of Argo CD belong there. So do the rules of the ClusterRole that only get and list: before a sync, drctl looks at what it could delete on that cluster. Keep the right to list Applications on this cluster too.${unasked}\n`,
+    `warning: Argo CD runs on another cluster, context ${hub.context}. The rules for argoproj.io and for the namespace of Argo CD belong there. That cluster also needs each rule of the ClusterRole that only reads. drctl uses these to see what a sync could delete there. Keep the right to list Applications on this cluster too.${unasked}\n`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** A text, or a function that gives it in pieces. The plan of ten thousand volumes has 25 MB, and is never in memory as one text. */
+/** A text, or a function that gives it in pieces. The plan of ten thousand volumes has some 25 MB: a file gets it piece by piece. */
 export type LongText = string | (() => Iterable<string>);
 
 /** In characters. The C library keeps much of the memory that it has given out for larger pieces. */

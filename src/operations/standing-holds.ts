@@ -83,9 +83,9 @@ export async function standingHolds(target: Target, tools: Pick<Toolbox, 'openWo
       const endpoints = target.argocd ? (['cluster', 'argocd'] as const) : (['cluster'] as const);
       const looks = endpoints.flatMap((endpoint) =>
         PLACES.map(async (place) => {
-          const found = named(await holdsAt(world.kube(endpoint), place, target), target[endpoint]);
+          const { holds, unseen } = named(await holdsAt(world.kube(endpoint), place, target), target[endpoint]);
           const isBesideHub = endpoint === 'cluster' && target.argocd !== undefined && place.note === HOLD_NOTES.freeze;
-          return isBesideHub ? withoutHub(found, name) : found;
+          return { holds: holds.map((one) => ({ ...one, isBesideHub })), unseen };
         }),
       );
       // a cloud that is slow must not hide what the cluster says
@@ -117,6 +117,8 @@ interface Found {
     readonly key: string;
     readonly hold: StandingHold;
     readonly home: Home | undefined;
+    /** The Argo CD of the cluster itself has it, and the target names another one. */
+    readonly isBesideHub?: boolean;
   }[];
   readonly unseen: readonly string[];
 }
@@ -126,26 +128,18 @@ function withHomes(found: Found['holds'], target: string): StandingHold[] {
   const run = endProtection(target);
   const homes = found.flatMap(({ hold, home }) => (hold.own && home ? home : []));
   const all = [...new Map(homes.map((one) => [`${one.parameter} ${one.namespace}`, one])).values()];
-  return found.map(({ hold, home }) =>
-    hold.command?.startsWith(run)
-      ? { ...hold, command: `${run}${homeFlags(home, all)}${hold.command.slice(run.length)}` }
-      : hold,
-  );
+  return found.map(({ hold, home, isBesideHub }) => {
+    if (!hold.command?.startsWith(run)) return hold;
+    const flags = `${homeFlags(home, all)}${hold.command.slice(run.length)}`;
+    return { ...hold, command: isBesideHub ? `${endProtection('OTHER')}${flags} # ${WITHOUT_HUB}` : `${run}${flags}` };
+  });
 }
+
+/** A target that names a hub starts only the Argo CD of the hub. */
+const WITHOUT_HUB = 'this cluster has its own Argo CD. OTHER is a target for this cluster without --argocd-context';
 
 function endProtection(target: string): string {
   return `drctl run end-protection --target ${target}`;
-}
-
-/** A target that names a hub starts only the Argo CD of the hub. Where the hub is this cluster, its own row replaces this one. */
-function withoutHub({ holds, unseen }: Found, target: string): Found {
-  const other = (command: string): string =>
-    `${command.replace(endProtection(target), endProtection('OTHER'))} # OTHER is a target for this cluster without --argocd-context: this is of the cluster's own Argo CD`;
-  const own = holds.map(({ hold, ...one }) => ({
-    ...one,
-    hold: { ...hold, ...(hold.command !== undefined && { command: other(hold.command) }) },
-  }));
-  return { holds: own, unseen };
 }
 
 /** Its commands name the cluster that they are for. */

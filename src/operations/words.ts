@@ -13,6 +13,7 @@ import { shortRun } from '../model/short-run.ts';
 import { foldRun, lostChanges, type RunState } from '../journal/fold.ts';
 import type { InboxWord, Journal } from '../ports/run-store.ts';
 import { clearLease, notCleared } from '../engine/cluster/cluster-lease.ts';
+import { readLease } from '../engine/cluster/lease.ts';
 import { handOverCluster } from '../engine/cluster/hand-over.ts';
 import { driverWordOf } from '../engine/runs/run.ts';
 import { findRun } from './runs.ts';
@@ -173,24 +174,33 @@ function validateNoOpenWrite(run: string, state: RunState, now: number): void {
   });
 }
 
-/** An aborted run holds its cluster no more. What cannot be reached now must not keep anybody from aborting. */
+/** An aborted run holds its cluster no more. What cannot be reached now must not keep anybody from aborting. Returns a warning. */
 async function letGo(run: string, { opened }: RunState, journal: Journal, tools: Toolbox): Promise<string | undefined> {
   if (!opened) return undefined;
-  const failed = await clearedLease(run, opened.target.name, journal, tools).catch(messageOf);
-  return failed === undefined ? undefined : notCleared(failed, opened.target.contexts);
+  const { failed, copy } = await clearedLease(run, opened.target.name, journal, tools).catch(
+    (error: unknown): Cleared => ({ failed: messageOf(error) }),
+  );
+  if (failed !== undefined) return notCleared(failed, opened.target.contexts);
+  return (
+    copy &&
+    `a copy of this run, kept in ${copy}, had the Lease, and this abort has freed it. That copy is NOT aborted. Until somebody resumes it, other runs can start on this cluster`
+  );
 }
 
-async function clearedLease(
-  run: string,
-  target: string,
-  journal: Journal,
-  tools: Toolbox,
-): Promise<string | undefined> {
+interface Cleared {
+  /** Why the Lease still names the run. */
+  readonly failed: string | undefined;
+  /** Where the copy of the run is kept that had the Lease, if that is not here. */
+  readonly copy?: string;
+}
+
+async function clearedLease(run: string, target: string, journal: Journal, tools: Toolbox): Promise<Cleared> {
   const { world, door, close } = await tools.openWorld(tools.targets.find(target), { userAgent: run });
   try {
-    return await clearLease({
+    const [seen, { where }] = await Promise.all([readLease(world), tools.store()]);
+    const isOfCopy = seen && 'keptIn' in seen && seen.holder === run && seen.keptIn !== where;
+    const failed = await clearLease({
       run,
-      store: await tools.store(),
       epoch: journal.epoch,
       world,
       door,
@@ -198,6 +208,7 @@ async function clearedLease(
       check: () => journal.check(),
       stopNow: new AbortController().signal,
     });
+    return { failed, ...(isOfCopy && { copy: seen.keptIn }) };
   } finally {
     await close();
   }

@@ -27,21 +27,24 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     return { state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${bare}` };
   }
   if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
-  // a step has looked at the bytes of its backup
-  if (!isRestoredByStep(claim) && gotNoBytes(claim, at.files, at.pvs.get(claim.volumeName ?? '')?.createdAt ?? '')) {
-    const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look into the volume. If it is empty, restore an earlier backup`;
-    const look = `kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A -l velero.io/restore-name=${restoredBy}`;
-    return { state: 'unseen', text, look };
-  }
   const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {
     const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
     const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
     return { state: 'unseen', text: `${unknown}${told}` };
   }
-  if (!isSince(ended, at)) return { state: 'ok', text: RESTORED };
+  if (!isSince(ended, at)) return withoutBytes(claim, at) ?? { state: 'ok', text: RESTORED };
   const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;
   // the label of a claim does not say in which namespace Velero runs
   const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
   return { state: 'bad', text, look };
+}
+
+/** Of a restore by hand. A step has looked at the bytes of its backup. */
+function withoutBytes(claim: ClaimFacts, { files, pvs }: Indexed): Finding | undefined {
+  const { namespace, name, restoredBy = '', volumeName = '' } = claim;
+  if (isRestoredByStep(claim) || !gotNoBytes(claim, files, pvs.get(volumeName)?.createdAt ?? '')) return undefined;
+  const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look for old data in the volume. If it has none, restore an earlier backup`;
+  const look = `kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A -l velero.io/restore-name=${restoredBy}`;
+  return { state: 'unseen', text, look };
 }

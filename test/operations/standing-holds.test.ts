@@ -204,12 +204,16 @@ it.each([
   ['this cluster', true, 'east'],
 ])("of the cluster's own Argo CD, where the target names %s as its hub", async (_, isSame, target) => {
   const marks = { 'drctl/freeze': '{"automated":{}}', 'holder.drctl/east-000': mark('east/freeze') };
-  const own = stillWorld({ objects: [held('Application', 'shop', marks)] });
+  const own = stillWorld({
+    objects: [{ ...held('Application', 'shop', marks), status: { controllerNamespace: 'ns' } }],
+  });
   const hub = isSame ? own : stillWorld({ objects: [] });
   const world: ReadWorld = { ...own, kube: (endpoint) => (endpoint === 'argocd' ? hub : own).kube('cluster') };
   const { holds } = await standingHolds(
     { ...EAST, argocd: { kubeconfig: '/k', context: 'hub' } },
     { openWorld: () => Promise.resolve({ world, door: {} as Door, close: () => Promise.resolve() }) },
   );
-  expect(holds.map(({ command }) => command)).toEqual([expect.stringContaining(`end-protection --target ${target}`)]);
+  expect(holds.map(({ command }) => command)).toEqual([
+    expect.stringContaining(`end-protection --target ${target} --param argocdNamespace=ns`),
+  ]);
 });

@@ -49,7 +49,7 @@ export function blockedByFrozen(frozen: readonly string[], situation: Situation)
     because: `Flux deploys ${first}${more.length === 0 ? '' : ` (and ${more.length} more)`}. If Flux is resumed, it can end that freeze`,
     next: first.endsWith(UNLISTED)
       ? [
-          'renew your credentials, or ask for the rights that this prints. Then resume: drctl target rbac --runbook RUNBOOK --target TARGET --missing',
+          'renew your credentials, or get the missing rights. Then resume. This prints the rights: drctl target rbac --runbook RUNBOOK --target TARGET --missing',
         ]
       : [
           'if that freeze is for another cluster, resume this run after its protection has ended',

@@ -4,6 +4,8 @@ import { hasCopiedTags } from '../../inventory/disk-owner.ts';
 import type { Match } from '../../inventory/match.ts';
 import { isOfOtherClaim, otherClaimText } from '../../inventory/other-claim.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { commandLine } from '../../model/quote.ts';
+import type { CloudVolume } from '../../ports/disks.ts';
 
 /** Which volume is right, only a person can say. One whose disk EC2 does not have is not offered. */
 export function chooseLines({ claim, candidates, setAside }: Match): readonly string[] {
@@ -20,10 +22,7 @@ export function chooseLines({ claim, candidates, setAside }: Match): readonly st
     return `if ${newer.has(nameOf(one)) ? 'the NEW volume ' : ''}${name}${madeText(one, claim)} is right: --choose ${claim.namespace}/${claim.name}=${name}`;
   });
   const [only] = there;
-  if (there.length === 1 && only && mayBeOthers(only))
-    lines.push(
-      `if another cluster uses it, make a disk of your own: --choose ${claim.namespace}/${claim.name}=${only.cloud?.snapshotId ?? ''}`,
-    );
+  if (there.length === 1 && only?.cloud && mayBeOthers(only)) lines.push(ownCopyLine(only.cloud));
   // one handle may stand for two addresses
   const dump = claim.dumps?.get(claim.dumpedOn ?? '');
   if (
@@ -34,6 +33,12 @@ export function chooseLines({ claim, candidates, setAside }: Match): readonly st
       `if ${dump.name} of the manifests (${dump.address}) is right: --choose ${claim.namespace}/${claim.name}=${dump.name}`,
     );
   return lines.length === 0 ? ['see what each disk is: drctl volumes'] : lines;
+}
+
+/** `--choose` with the snapshot would take this very disk: it counts as the one that was made from it. */
+function ownCopyLine({ zone, snapshotId = '' }: CloudVolume): string {
+  const flags = ['--availability-zone', zone, '--volume-type', 'gp3', '--snapshot-id', snapshotId];
+  return `if another cluster uses it, and its snapshot is still there, make a disk of your own. Then give the new id to --choose: ${commandLine(['aws', 'ec2', 'create-volume', ...flags])}`;
 }
 
 function mayBeOthers({ pv, cloud }: Candidate): boolean {

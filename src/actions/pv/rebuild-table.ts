@@ -1,6 +1,8 @@
 import { clusterOfData } from '../../inventory/cluster-note.ts';
 import type { Match } from '../../inventory/match.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
+import { savedAmong } from '../../inventory/saved-volumes.ts';
+import type { Situation } from '../../model/action.ts';
 import type { Evidence } from '../../model/question.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { Bare } from './bare-disks.ts';
@@ -13,7 +15,9 @@ export interface Found {
 }
 
 /** What a person sees before pv/rebuild makes these PersistentVolumes. */
-export function evidenceOf(found: readonly Found[]): Evidence {
+export function evidenceOf(found: readonly Found[], situation: Pick<Situation, 'saved'>): Evidence {
+  const isSaved = savedAmong(situation);
+  const sourceOf = (dump: KubeObject): string => (isSaved(pvFactsOf(dump)) ? 'what drctl saved' : 'the manifests');
   return {
     title: 'Disks without a PersistentVolume. Nothing tells when they were last used',
     columns: ['claim', 'volume', 'size', 'will use as', 'made', 'cluster', 'known by'],
@@ -24,7 +28,7 @@ export function evidenceOf(found: readonly Found[]): Evidence {
       typeof made === 'string' ? '?' : usedAs(made),
       disk?.createTime.replace(/T(\d\d:\d\d).*/, ' $1Z') ?? '?',
       clusterOfData(disk) ?? 'not known',
-      match.claim.chosen === undefined ? (dump ? 'the manifests' : 'its tags') : 'your choice',
+      match.claim.chosen === undefined ? (dump ? sourceOf(dump) : 'its tags') : 'your choice',
     ]),
   };
 }

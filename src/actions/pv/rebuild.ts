@@ -245,7 +245,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     blockedByFormat(mountsToMake(found), seen.uses, situation);
   if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
-  const evidence = [evidenceOf(found)];
+  const evidence = [evidenceOf(found, situation)];
   if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
   const items = found.flatMap(({ match, made }) => (typeof made === 'string' ? [] : [itemOf(match, made, situation)]));
   return {

@@ -1,4 +1,3 @@
-import { fieldOf } from '../../inventory/fields.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
@@ -8,7 +7,7 @@ import { takesAlong } from './flux.ts';
 import { heldBackIn } from './held-back.ts';
 import { dataInReach, doubtsAbout, keepAdvice } from './reach.ts';
 import { RUNNERS } from './started.ts';
-import { followUnread, listedBy, listedByFlux } from './unread-objects.ts';
+import { followUnread, isHere, listedBy, listedByFlux } from './unread-objects.ts';
 
 /** Argo CD gives an Application such a finalizer if its source has a hook for its deletion (argo-cd docs: resource_hooks). Not tried with the real Argo CD. */
 const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io/;
@@ -29,10 +28,6 @@ export function afterDeletion(deployer: Thing, view: ClusterView): Reaction[] {
 function deletedBy(deployer: Thing): Thing[] {
   if (isFluxDeployer(deployer)) return takesAlong(deployer) ? listedByFlux(deployer) : [];
   return isKind(deployer, 'argoproj.io', 'Application') && cascades(deployer) ? listedBy(deployer, 'all') : [];
-}
-
-function isHere({ object }: Thing): boolean {
-  return fieldOf(object, 'spec', 'kubeConfig') === undefined;
 }
 
 /** Nothing tells whether a chart has hooks, or what else it has deployed. */

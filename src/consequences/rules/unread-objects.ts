@@ -39,7 +39,12 @@ export function listedBy(application: Thing, which: 'all' | 'prunable'): Thing[]
 
 /** What a Kustomization or HelmRelease lists on this cluster. */
 export function listedByFlux(deployer: Thing): Thing[] {
-  return fieldOf(deployer.object, 'spec', 'kubeConfig') === undefined ? inventoryOf(deployer) : [];
+  return isHere(deployer) ? inventoryOf(deployer) : [];
+}
+
+/** Whether Flux deploys this to the cluster on which it runs. */
+export function isHere({ object }: Thing): boolean {
+  return fieldOf(object, 'spec', 'kubeConfig') === undefined;
 }
 
 /** Helm goes by its stored manifest, so no mark on the object spares it for sure (fact 74). */

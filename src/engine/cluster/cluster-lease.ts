@@ -160,13 +160,11 @@ export class ClusterLease {
 type ClearParts = Pick<LeaseParts, 'run' | 'epoch' | 'world' | 'door' | 'clock' | 'check' | 'stopNow'>;
 
 /** Clears the holder where it is this run, and says why it could not; undefined when nothing of it is left. */
-export async function clearLease(parts: ClearParts & Pick<LeaseParts, 'store'>): Promise<string | undefined> {
+export async function clearLease(parts: ClearParts): Promise<string | undefined> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       const seen = await readLease(parts.world);
       if (!seen || 'unavailable' in seen || seen.holder !== parts.run) return undefined;
-      if (seen.keptIn !== parts.store.where)
-        return `a copy of the run that is kept in ${seen.keptIn} has it, and may go on`;
       await sendLease(clearingWrite(seen), parts);
       return undefined;
     } catch (error) {

@@ -22,7 +22,7 @@ export async function markHoldsAgain(regressed: readonly Instance[], context: Ru
     for (const hold of over) {
       const wanted = await wantedBy(hold, context);
       if (wanted === undefined) continue;
-      // a step that has ended takes it back again only if it has done that before
+      // the step that ends the hold must surely run again: it is unfinished, or it has ended the hold before
       const isTakenBack =
         endsOf(hold, context.recorder.state).some((end) => !hasEnded(end)) ||
         wanted.some((change) => isTakenFurther(change, hold, context));

@@ -135,7 +135,7 @@ export class KubeConnection {
   }
 }
 
-/** Of all that client-node makes a connection from. */
+/** A digest of the address, the CA, the certificate and the key. */
 async function tlsOf(config: KubeConfig): Promise<Digest> {
   const [cluster, user] = [config.getCurrentCluster(), config.getCurrentUser()];
   const files = [cluster?.caFile, user?.certFile, user?.keyFile].map(async (file) =>
