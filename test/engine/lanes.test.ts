@@ -296,8 +296,46 @@ describe('words from other terminals', () => {
       await bench.store().send('run-1', word(what, { because: 'it hangs' }));
       const { outcome, because } = await bench.resume();
       expect([outcome, bench.world.audit]).toEqual(['paused', []]);
-      expect(because).toContain(`did not hear that bob told it to ${what} (it hangs)`);
+      expect(because).toContain(`bob told the earlier process to ${what} (it hangs)`);
       expect(await bench.resume()).toMatchObject({ exit: 'done' });
     },
   );
+
+  it.each(['pause', 'abort'] as const)(
+    '%s stays in the inbox until the journal has it, and no longer',
+    async (what) => {
+      const bench = gate();
+      let whenHeard: Promise<readonly InboxWord[]> | undefined;
+      await bench.run({
+        script: async (question) => {
+          if (question.step === undefined) return 'yes';
+          await bench.store().send('run-1', word(what, {}));
+          return 'never';
+        },
+        wrap: ({ store, ...parts }) => {
+          const taken: typeof store.taken = (run, id) => {
+            whenHeard = bench.store().inbox(run);
+            expect(bench.events().at(-1)?.type).toBe(what === 'abort' ? 'run.ended' : 'run.paused');
+            return store.taken(run, id);
+          };
+          return { ...parts, store: Object.assign(Object.create(store) as typeof store, { taken }) };
+        },
+      });
+      expect([(await whenHeard)?.length, await bench.store().inbox('run-1'), bench.host.codes('warning')]).toEqual([
+        1,
+        [],
+        [],
+      ]);
+    },
+  );
+
+  it('an abort that nobody has followed is still told after a resume that was interrupted', async () => {
+    const bench = gate();
+    await bench.run({ script: ({ step }) => (step === undefined ? 'yes' : 'no') });
+    await bench.store().send('run-1', word('abort', { because: 'wrong volumes' }));
+    const resuming = bench.resume();
+    bench.drain.start({ is: 'interrupted', because: 'Ctrl-C' });
+    expect((await resuming).because).not.toContain('wrong volumes');
+    expect((await bench.resume()).because).toContain('wrong volumes');
+  });
 });

@@ -7,19 +7,23 @@ import type { InboxWord, RunStore } from '../../ports/run-store.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { isFence } from './lanes.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
+import type { Ending } from './outcome.ts';
 
 const INBOX_EVERY = 1_000;
 const RENEW_EVERY = 10_000;
 /** Every hold is planned again this often (docs/writing-runbooks.md, "Gates and holds"). */
 const HOLDS_EVERY = 30_000;
 
+export interface Background {
+  stop(): Promise<void>;
+  /** Removes the words to stop that the journal now has in this last line. Until then, a process that is killed must leave them to the next. */
+  settle(ending: Pick<Ending, 'event' | 'because'>): Promise<void>;
+}
+
 /** What goes on beside the lanes: the key is renewed, words from other terminals are read, holds are looked at. The `unheard` words stay unread. */
-export function startBackground(
-  context: RunContext,
-  store: RunStore,
-  unheard: readonly InboxWord[] = [],
-): { stop(): Promise<void> } {
+export function startBackground(context: RunContext, store: RunStore, unheard: readonly InboxWord[] = []): Background {
   const end = new AbortController();
+  const heard: InboxWord[] = [];
   const failed = (error: unknown): void => {
     // Whoever was fenced off must not sit at a question as if the run were theirs.
     if (isFence(error)) context.drain.start({ is: 'fenced', because: messageOf(error) });
@@ -38,7 +42,7 @@ export function startBackground(
     }
   };
   const loops = [
-    every(INBOX_EVERY, () => readInbox(context, store, unheard)),
+    every(INBOX_EVERY, () => readInbox(context, store, { heard, unheard })),
     every(RENEW_EVERY, async () => {
       await context.recorder.check();
       await context.recorder.renew();
@@ -53,35 +57,48 @@ export function startBackground(
       end.abort();
       await Promise.all(loops);
     },
+    async settle({ event, because }) {
+      const said = unheardText(unheard);
+      const told = said !== undefined && because.includes(said) ? unheard : [];
+      const done = heard.filter(({ word }) => word === 'pause' || event?.type === 'run.ended');
+      for (const { id } of [...told, ...done]) await store.taken(context.recorder.run, id).catch(failed);
+    },
   };
 }
 
-/** The words to stop that an earlier process never read, as one that hung. They must not stop this process in the middle of a step. */
+/** The words to stop that an earlier process has not followed to the end: it hung, or was killed. They must not stop this process in the middle of a step. */
 export async function unheardStops(run: string, store: RunStore): Promise<readonly InboxWord[]> {
-  return (await store.inbox(run)).filter(({ word }) => word === 'abort' || word === 'pause');
+  return (await store.inbox(run)).filter(isStop);
+}
+
+function isStop({ word }: InboxWord): boolean {
+  return word === 'abort' || word === 'pause';
 }
 
 /** Tells of the gravest of these words. */
 export function unheardText(words: readonly InboxWord[]): string | undefined {
   const said = words.find(({ word }) => word === 'abort') ?? words[0];
   const why = said && becauseOf(said);
-  return said && `the earlier process did not hear that ${said.by} told it to ${said.word}${why ? ` (${why})` : ''}`;
+  return (
+    said && `${said.by} told the earlier process to ${said.word}${why ? ` (${why})` : ''}, and it has not done that`
+  );
 }
 
 function becauseOf({ data }: InboxWord): string | undefined {
   return isJsonObject(data) && typeof data['because'] === 'string' ? data['because'] : undefined;
 }
 
-/** Each word is journaled before it counts, and removed after. */
+/** A word is removed once the journal has it. A word to stop is only added to `heard`: the journal has it when the run has stopped. */
 async function readInbox(
   context: Pick<RunContext, 'asker' | 'drain' | 'host' | 'recorder'>,
   store: RunStore,
-  unheard: readonly InboxWord[],
+  { heard, unheard }: { readonly heard: InboxWord[]; readonly unheard: readonly InboxWord[] },
 ): Promise<void> {
   for (const word of await store.inbox(context.recorder.run)) {
-    if (unheard.some(({ id }) => id === word.id)) continue;
+    if ([...unheard, ...heard].some(({ id }) => id === word.id)) continue;
     await obey(word, context);
-    await store.taken(context.recorder.run, word.id);
+    if (isStop(word)) heard.push(word);
+    else await store.taken(context.recorder.run, word.id);
   }
 }
 

@@ -16,7 +16,7 @@ import { spentChanges } from '../../journal/fold.ts';
 import type { InboxWord, Driver, Journal, RunStore } from '../../ports/run-store.ts';
 import { Approvals } from '../questions/approvals.ts';
 import { Asker, type Standing } from '../questions/asker.ts';
-import { startBackground } from './background.ts';
+import { type Background, startBackground } from './background.ts';
 import { BudgetGuard } from '../performing/budget.ts';
 import { assertConfined } from '../planning/confined.ts';
 import { ClusterLease } from '../cluster/cluster-lease.ts';
@@ -235,7 +235,7 @@ export async function conduct(
   } finally {
     await background.stop();
   }
-  return endRun(context, withUnprotected(ending, context), request.store);
+  return endRun(context, withUnprotected(ending, context), request.store, background);
 }
 
 async function driveLanes(context: RunContext, request: DriveRequest): Promise<Ending> {
@@ -256,7 +256,12 @@ export function endingNow(context: Pick<RunContext, 'drain' | 'recorder'>, allEn
 }
 
 /** Writes how it ended and gives the key back; an ended run also frees its cluster for the next. */
-async function endRun(context: RunContext, ending: Ending, store: RunStore): Promise<RunResult> {
+async function endRun(
+  context: RunContext,
+  ending: Ending,
+  store: RunStore,
+  background: Background,
+): Promise<RunResult> {
   const { recorder, host, target } = context;
   if (ending.event) {
     // First the Lease: a run that was killed between the two is unfinished, and takes it again when it is resumed.
@@ -266,6 +271,7 @@ async function endRun(context: RunContext, ending: Ending, store: RunStore): Pro
       () => true,
       () => false,
     );
+    if (written) await background.settle(ending);
     const uid = recorder.state.opened?.target.identity.cluster.kubeSystemUid ?? target.pinned?.cluster.kubeSystemUid;
     if (written && ending.event.type === 'run.ended' && uid !== undefined)
       await handOverCluster(store, uid, recorder.run);

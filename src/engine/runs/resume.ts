@@ -71,7 +71,6 @@ export async function resumeRun(given: ResumeRequest): Promise<RunResult> {
     await outwaitOldDriver(context, request.takeOver);
     const said = unheardText(unheard);
     if (said === undefined) return prepare(context, request);
-    for (const { id } of unheard) await request.store.taken(request.run, id);
     context.drain.start({
       is: 'paused',
       because: `${said}. This process has changed nothing, so you can still decide`,
