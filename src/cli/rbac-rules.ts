@@ -99,6 +99,9 @@ export interface Needs {
  */
 export function rolesOf({ scopes, kinds, remade, served }: Needs, runbook: string, user: string): Json[] {
   const name = `drctl-${runbook}`;
+  // what is printed for a second namespace must not write over the rights for the first
+  const about = [...new Set(scopes.flatMap(({ namespaces = [] }) => namespaces))].toSorted();
+  const suffix = about.length === 0 ? '' : `-${shortDigest(digestOf(about)).slice(0, 6)}`;
   const everywhere: Scope[] = [];
   const within = new Map<string, Scope[]>();
   for (const scope of scopes)
@@ -116,12 +119,12 @@ export function rolesOf({ scopes, kinds, remade, served }: Needs, runbook: strin
   return [
     ...bound(
       'ClusterRole',
-      { name },
+      { name: `${name}${suffix}` },
       [...rules, ...(looked.kinds.includes('Application') ? [ARGOCD_SETTINGS] : [])],
       user,
     ),
     ...[...within].flatMap(([namespace, own]) =>
-      bound('Role', { name, namespace }, rulesFor([...own, ALWAYS_WITHIN], kinds), user),
+      bound('Role', { name: `${name}${suffix}`, namespace }, rulesFor([...own, ALWAYS_WITHIN], kinds), user),
     ),
     ...bound('Role', { name: 'drctl-lease', namespace: LEASE.namespace }, LEASE_RULES, user),
   ];

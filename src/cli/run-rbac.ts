@@ -3,8 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Scope } from '../model/change.ts';
 import { isJsonObject, type Json, type JsonObject } from '../model/json.ts';
 import { parseYaml } from '../model/yaml.ts';
-import { resourceOf } from '../model/kube-kinds.ts';
-import { listAt, textAt } from '../inventory/fields.ts';
+import { textAt } from '../inventory/fields.ts';
 import { environmentOf } from '../engine/planning/environment.ts';
 import { ifSeen } from '../inventory/unless-forbidden.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
@@ -13,6 +12,7 @@ import { MANIFEST_FILE } from '../ports/read-world.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { controllerKindsOn, findKinds } from './rbac-kinds.ts';
 import { missingRoles } from './rbac-missing.ts';
+import { notesOn } from './rbac-notes.ts';
 import { rolesOf, type Needs } from './rbac-rules.ts';
 import { stepsAhead } from './rbac-steps.ts';
 import { givenParameters, parametersFile, targetOf, type ParameterFlags } from './session-flags.ts';
@@ -53,11 +53,21 @@ async function missingOn(
 }
 
 /** `unchecked` are steps of which some rights are left out. */
-function printMissing(roles: readonly Json[], json: boolean, unchecked: readonly string[]): void {
+function printMissing(
+  roles: readonly Json[],
+  json: boolean,
+  unchecked: readonly string[],
+  notes: readonly string[],
+): void {
   const but = unchecked.length === 0 ? '' : `. drctl did not check all rights of these steps: ${unchecked.join(', ')}`;
-  if (json) process.stdout.write(`${JSON.stringify({ roles, ...(but !== '' && { unchecked }) }, null, 2)}\n`);
+  const document = { roles, ...(notes.length > 0 && { notes }), ...(but !== '' && { unchecked }) };
+  if (json) process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
   else if (roles.length === 0) process.stdout.write(`# You may do in Kubernetes all that this runbook needs${but}.\n`);
-  else process.stdout.write(roles.map((role) => yamlOf(role)).join('---\n'));
+  else process.stdout.write(yamlWith(notes, roles));
+}
+
+function yamlWith(notes: readonly string[], roles: readonly Json[]): string {
+  return `${notes.map((note) => `${indent(note)}\n`).join('')}${roles.map((role) => yamlOf(role)).join('---\n')}`;
 }
 
 /** The least rights that a runbook needs, from what its actions may touch: Kubernetes roles, and an IAM policy. */
@@ -79,12 +89,22 @@ export async function rbac(flags: RbacFlags): Promise<void> {
     );
   const rolesFor = (user = 'operator') => rolesOf(needs, name, user);
   const roles = rolesFor(flags.user);
-  if (flags.missing === true) return printMissing(await missingOn(rolesFor, flags, tools), flags.json, found.unchecked);
-  const document = { roles: [...namespaces, ...roles], policy: await policyOf(needs.scopes) };
+  if (flags.missing === true) {
+    const missing = await missingOn(rolesFor, flags, tools);
+    const homes = namespaces.filter(({ metadata }) =>
+      missing.some((role) => textAt(role, 'metadata', 'namespace') === metadata.name),
+    );
+    return printMissing([...homes, ...missing], flags.json, found.unchecked, notesOn(missing, needs));
+  }
+  const document = {
+    roles: [...namespaces, ...roles],
+    notes: notesOn(roles, needs),
+    policy: await policyOf(needs.scopes),
+  };
   if (flags.json) process.stdout.write(`${JSON.stringify(document, null, 2)}\n`);
   else
     process.stdout.write(
-      `${remadeNote(needs)}${deployersNote(roles)}${document.roles.map((role) => yamlOf(role)).join('---\n')}# IAM policy:\n${indent(JSON.stringify(document.policy, null, 2))}\n`,
+      `${yamlWith(document.notes, document.roles)}# IAM policy:\n${indent(JSON.stringify(document.policy, null, 2))}\n`,
     );
 }
 
@@ -207,25 +227,4 @@ function indent(text: string): string {
     .split('\n')
     .map((line) => `# ${line}`)
     .join('\n');
-}
-
-/** Why some of the rights do not end at a namespace: the person who grants them must know. */
-function remadeNote({ remade }: Needs): string {
-  if (remade.size === 0) return '';
-  const names = [...remade].join(', ');
-  return indent(
-    `This runbook makes namespace ${names} again. Kubernetes deletes the Roles and RoleBindings of a namespace with it, so the\nrights there are in the ClusterRole: they work while ${names} is deleted, and hold in every namespace.\nWith --within-namespaces they end there; an administrator must then apply them again once ${names} was deleted.`,
-  ).concat('\n');
-}
-
-const DEPLOYERS = new Set<unknown>(['Application', 'Kustomization', 'HelmRelease'].map(resourceOf));
-
-/** The same for what may deploy to a namespace from any other. */
-function deployersNote(roles: readonly Json[]): string {
-  const rules = roles.filter((role) => textAt(role, 'kind') === 'ClusterRole').flatMap((role) => listAt(role, 'rules'));
-  const patched = rules.filter((rule) => listAt(rule, 'verbs').includes('patch'));
-  const names = patched.flatMap((rule) => listAt(rule, 'resources')).filter((one) => DEPLOYERS.has(one));
-  if (names.length === 0) return '';
-  const note = `The right to patch ${names.join(', ')} holds in every namespace.\nThey may deploy to yours from any other, and drctl has to stop them there.`;
-  return `${indent(note)}\n`;
 }

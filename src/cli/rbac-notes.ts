@@ -1,0 +1,35 @@
+import { listAt, textAt } from '../inventory/fields.ts';
+import type { Json } from '../model/json.ts';
+import { resourceOf } from '../model/kube-kinds.ts';
+import type { Needs } from './rbac-rules.ts';
+
+const DEPLOYERS = ['Application', 'Kustomization', 'HelmRelease'].map(resourceOf);
+const STORAGE = ['PersistentVolume', 'VolumeSnapshotContent'].map(resourceOf);
+const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod'].map(resourceOf);
+
+/** Which of these rights do not end at a namespace, and why: the person who grants them must know. Each note has several lines. */
+export function notesOn(roles: readonly Json[], { remade }: Pick<Needs, 'remade'>): string[] {
+  const wide = roles.filter((role) => textAt(role, 'kind') === 'ClusterRole');
+  const [deployers, storage] = [writtenAmong(DEPLOYERS, wide), writtenAmong(STORAGE, wide)];
+  const names = [...remade].join(', ');
+  return [
+    remade.size > 0 &&
+      wide.length > 0 &&
+      `This runbook makes namespace ${names} again. Kubernetes deletes the Roles and RoleBindings of a namespace with it, so the\nrights there are in the ClusterRole: they work while ${names} is deleted, and hold in every namespace.\nWith --within-namespaces they end there; an administrator must then apply them again once ${names} was deleted.`,
+    deployers !== '' &&
+      `The right to patch ${deployers} holds in every namespace.\nThey may deploy to yours from any other, and drctl has to stop them there.`,
+    storage !== '' &&
+      `Kubernetes cannot limit the right to change ${storage} to one namespace.\nWith it, a person can have the disks or snapshots of any namespace deleted.`,
+    writtenAmong(WORKLOADS, roles) !== '' &&
+      'Who may change a workload can use each Secret and ServiceAccount of its namespace.\nIn the namespace of Argo CD, that gives the rights of Argo CD.',
+  ].filter((note) => note !== false);
+}
+
+/** Those of the resources that the roles let a person make or patch, as one text. */
+function writtenAmong(resources: readonly unknown[], roles: readonly Json[]): string {
+  const written = roles
+    .flatMap((role) => listAt(role, 'rules'))
+    .filter((rule) => listAt(rule, 'verbs').some((verb) => verb === 'patch' || verb === 'create'))
+    .flatMap((rule) => listAt(rule, 'resources'));
+  return resources.filter((one) => written.includes(one)).join(', ');
+}
