@@ -44,6 +44,8 @@ export interface Ground {
   /** Files that Velero has put into volumes. */
   readonly files: readonly FileRestore[];
   readonly backups: BackupTimes;
+  /** As `neighboursBackups` gives them. */
+  readonly neighbours: ReadonlySet<string>;
   /** By the name of a claim: the old disks that have its tags, and no PersistentVolume. The newest comes first. */
   readonly bare: ReadonlyMap<string, readonly { readonly disk: CloudVolume }[]>;
   /** By the name of a claim: the old disks with its tags in another cluster, which may be the lost one. */

@@ -3,6 +3,7 @@ import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
 import { emptyCopies, firstSources, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
 import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
+import { neighboursBackups } from '../inventory/found-backups.ts';
 import { foreignDisks } from '../inventory/foreign-disks.ts';
 import { isMadeAfter, SECOND } from '../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
@@ -226,6 +227,7 @@ async function claimsIn(
     ...place,
     files: isRestored ? await fileRestoresIn(kube) : [],
     backups: isRestored ? await backupTimesIn(kube, recovered.backupEnds) : () => undefined,
+    neighbours: isRestored ? await neighboursBackups(kube) : new Set(),
     bare: Map.groupBy(bare, ({ claim }) => claim.name),
     unnamed,
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),

@@ -1,3 +1,4 @@
+import { backupLabelOf } from '../inventory/backup-label.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { gotNoBytes, isRestoredByStep } from '../inventory/file-restores.ts';
 import type { Finding } from '../model/proof.ts';
@@ -33,11 +34,19 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
     return { state: 'unseen', text: `${unknown}${told}` };
   }
-  if (!isSince(ended, at)) return withoutBytes(claim, at) ?? { state: 'ok', text: RESTORED };
+  if (!isSince(ended, at)) return ofNeighbour(claim, at) ?? withoutBytes(claim, at) ?? { state: 'ok', text: RESTORED };
   const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;
   // the label of a claim does not say in which namespace Velero runs
   const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
   return { state: 'bad', text, look };
+}
+
+/** Of a restore by hand: `--from-schedule` takes the newest backup of that name, whoever has made it. A step has asked about such a backup. */
+function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Finding | undefined {
+  const backup = backupLabelOf(claim, pvs.get(claim.volumeName ?? ''), since);
+  if (backup === undefined || isRestoredByStep(claim) || !neighbours.has(backup)) return undefined;
+  const text = `Claim ${claim.namespace}/${claim.name} may have the data of ANOTHER CLUSTER: Velero has read its backup ${backup} from a storage into which this cluster writes its own, and has not made it here`;
+  return { state: 'unseen', text, look: `velero backup describe ${backup}` };
 }
 
 /** Of a restore by hand. A step has looked at the bytes of its backup. */

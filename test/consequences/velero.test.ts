@@ -98,7 +98,14 @@ describe('Velero deletes a backup', () => {
     const [first, late] = [daily('first', '2026-12-18T00:00:00Z'), '2027-02-01T00:00:00Z'];
     expect(after([soon, ...back], open)).toEqual(['Backup velero/nightly: unknown, maybe']);
     expect(after([first, daily('last', late), ...back], open)).toEqual([]);
-    for (const other of [daily('last', late, 'FailedValidation'), backup(late)])
+    const { metadata, ...theirs } = daily('last', late);
+    // Velero has found it in the bucket: another cluster may have a Schedule of that name
+    const found = {
+      ...theirs,
+      metadata: { ...metadata, creationTimestamp: '2026-12-17T01:00:00Z' },
+      status: { phase: 'Completed', expiration: late, completionTimestamp: '2026-12-17T00:00:00Z' },
+    };
+    for (const other of [daily('last', late, 'FailedValidation'), backup(late), found])
       expect(after([first, other, ...back], open)).toEqual(['Backup velero/first: unknown, maybe']);
     expect(after([backup('2027-02-01T00:00:00Z'), held], open)).toEqual([]);
   });

@@ -202,3 +202,34 @@ it('a pod on a claim that was given up is not in order beside old data that no p
     'bad: A pod runs on claim shop/data-db-0, which began empty, and no pod uses data-x7kq, which has old data',
   ]);
 });
+
+it.each([
+  ['this cluster had written its own before', '2026-01-01T00:00:00Z', 'default', 1],
+  ['this cluster began to write later, in place of the lost one', AFTER, 'default', 0],
+  ['this cluster writes into another storage', '2026-01-01T00:00:00Z', 'standby', 0],
+])(
+  'somebody has restored a backup that Velero has found, and %s',
+  async (_, startTimestamp, storageLocation, count) => {
+    const pv = pvObject({
+      name: 'pvc-new',
+      claim: 'shop/data-db-0',
+      uid: 'new',
+      phase: 'Bound',
+      driver: 'rbd.csi.ceph.com',
+      handle: 'image',
+    });
+    const made = claimObject({ name: 'data-db-0', uid: 'new', volumeName: 'pvc-new' });
+    const labels = { 'velero.io/restore-name': 'r1', 'velero.io/backup-name': 'theirs' };
+    const theirs = velero('Backup', 'theirs', { status: { startTimestamp: BEFORE, completionTimestamp: BEFORE } });
+    const objects = [
+      { ...pv, metadata: { ...pv.metadata, creationTimestamp: AFTER } },
+      { ...made, metadata: { ...made.metadata, labels } },
+      { ...theirs, metadata: { ...theirs.metadata, creationTimestamp: SINCE } },
+      velero('Backup', 'ours', { spec: { storageLocation }, status: { startTimestamp } }),
+      readyPod('db-0'),
+      filesOf('data'),
+    ];
+    const wrong = wrongIn(await look({ objects, noCloud: true }));
+    expect([wrong.length, JSON.stringify(wrong).includes('ANOTHER CLUSTER')]).toEqual([count, count === 1]);
+  },
+);

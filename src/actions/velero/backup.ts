@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { createObject } from '../../changes/index.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { isFound } from '../../inventory/found-backups.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { counted } from '../../model/counted.ts';
@@ -10,7 +11,7 @@ import type { Json } from '../../model/json.ts';
 import { veleroLabel } from '../../model/velero-label.ts';
 import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { isFound, concerns, type LocationFacts, locationsIn, VELERO_API } from './survey.ts';
+import { concerns, type LocationFacts, locationsIn, VELERO_API } from './survey.ts';
 import { SAY_IMPACT, showLine } from '../next.ts';
 import { advisedIn } from './commands.ts';
 
@@ -249,7 +250,7 @@ function differenceOf(given: Input, backup: KubeObject, { impactAt, target }: Si
   // Velero lists the backups of all clusters that write into one bucket
   const [maker] = backup.metadata.annotations?.['drctl/step']?.split('/') ?? [];
   if (maker !== undefined && maker !== target) return `made for target ${maker}`;
-  if (maker === undefined && isFound(backup, textAt(backup, 'status', 'completionTimestamp')))
+  if (maker === undefined && isFound(backup))
     return 'which Velero has found in its storage: another cluster may have made it';
   const named = textsAt(backup, 'spec', 'includedNamespaces');
   const held = { namespaces: named.includes('*') ? [] : named };

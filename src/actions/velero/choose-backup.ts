@@ -1,4 +1,5 @@
 import type { CopiedFiles } from '../../inventory/file-backups.ts';
+import { isOfNeighbour } from '../../inventory/found-backups.ts';
 import { counted } from '../../model/counted.ts';
 import type { Guard } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
@@ -112,7 +113,8 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
     };
   }
   // one that is named is compared with those before it, as any other
-  const earlier = wanted.backup === undefined ? before.slice(1) : earlierThan(backup, all.filter(hasData), wanted);
+  const older = wanted.backup === undefined ? before.slice(1) : earlierThan(backup, all.filter(hasData), wanted);
+  const earlier = older.filter((one) => backup.isFound ?? !isOfNeighbour(one, all));
   const gone = snapshotsGone(backup, earlier, wanted).map(({ found, ...told }) => ({
     guard: guardOf('snapshots-gone', backup.name, found, true),
     ...told,
@@ -353,7 +355,9 @@ function replacedIn(
       because: `backup ${backup.name} has other disks than an earlier one (${other.name}): ${replaced.join(', ')} ${replaced.length === 1 ? 'was' : 'were'} made anew in between, maybe empty, by a disaster that began earlier, or ${replaced.length === 1 ? 'is' : 'are'} of another cluster that writes into the same storage`,
       next: [
         `if it began before ${backup.startedAt ?? ''}, say so: --incident-start TIME`,
-        `or name the right one: --backup ${other.name}`,
+        other.isFound && !backup.isFound
+          ? `this cluster has made ${backup.name}, and not ${other.name}. Take that one only if it is of a cluster that this one replaces: --backup ${other.name}`
+          : `or name the right one: --backup ${other.name}`,
       ],
     },
   ];

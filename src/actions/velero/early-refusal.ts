@@ -1,4 +1,5 @@
 import { isLabelOf } from '../../inventory/backup-label.ts';
+import { isOfNeighbour } from '../../inventory/found-backups.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { showLine } from '../next.ts';
 import type { Chosen } from './choose-backup.ts';
@@ -69,7 +70,7 @@ export function passedOver(
     ({ name, startedAt = '' }) =>
       labels.some((label) => isLabelOf(name, label)) && Date.parse(startedAt) < Date.parse(backup?.startedAt ?? ''),
   );
-  if (!backup || !used) return undefined;
+  if (!backup || !used || (isOfNeighbour(backup, backups) && !used.isFound)) return undefined;
   return {
     effect: 'blocked',
     because: `somebody has restored backup ${used.name}. Backup ${backup.name} is newer, and from before the incident start too`,

@@ -1,5 +1,6 @@
 import { operatorOver } from '../applied-again.ts';
 import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { isFound } from '../../inventory/found-backups.ts';
 import { matchesGlob } from '../../model/glob.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { HELD } from '../held-field.ts';
@@ -99,7 +100,7 @@ export function backupFactsOf(object: KubeObject): BackupFacts {
     phase: textAt(object, 'status', 'phase') ?? 'New',
     ...(startedAt !== undefined && { startedAt }),
     ...(endedAt !== undefined && { endedAt }),
-    ...(isFound(object, endedAt) && { isFound: true as const }),
+    ...(isFound(object) && { isFound: true as const }),
     ...(expiration !== undefined && { expiration }),
     ...(items !== undefined && { items }),
     location: textAt(object, 'spec', 'storageLocation') ?? 'default',
@@ -111,11 +112,6 @@ export function backupFactsOf(object: KubeObject): BackupFacts {
     errors: numberAt(object, 'status', 'errors') ?? 0,
     scope: backupScopeOf(object),
   };
-}
-
-/** Velero makes such objects for all backups of the location that it does not know (velero docs: backup sync). */
-export function isFound({ metadata }: KubeObject, endedAt: string | undefined): boolean {
-  return Date.parse(metadata.creationTimestamp ?? '') > Date.parse(endedAt ?? '');
 }
 
 /** A snapshot by CSI is an operation of its plugin too, and counted twice (velero docs: backup status; csi plugin, VolumeSnapshot action). */

@@ -1,5 +1,6 @@
 import { backupToDelete } from '../../inventory/deletion-requests.ts';
 import { fieldOf, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { isFound } from '../../inventory/found-backups.ts';
 import { isUnfinishedBackup } from '../../inventory/unfinished-backup.ts';
 import { matchesGlob } from '../../model/glob.ts';
 import { holdMarksIn, namespacesOfMark } from '../../model/hold-mark.ts';
@@ -240,7 +241,11 @@ function includes({ object }: Thing, namespace: string): boolean {
 function unreplaced(backups: readonly Thing[], namespace: string, births: readonly Birth[]): Thing[] {
   const bySchedule = Map.groupBy(
     backups.filter((one) => expiryOf(one) > 0 && !textAt(one.object, 'status', 'phase')?.startsWith('Failed')),
-    (one) => one.object.metadata.labels?.[`${GROUP}/schedule-name`] ?? one,
+    (one) => {
+      const schedule = one.object.metadata.labels?.[`${GROUP}/schedule-name`];
+      // another cluster that writes into the same storage may have a Schedule of that name
+      return schedule === undefined ? one : `${schedule} ${isFound(one.object)}`;
+    },
   );
   const replaces = (next: Thing | undefined, one: Thing): boolean => {
     if (!next || !same(scopeOf(next), scopeOf(one))) return false;

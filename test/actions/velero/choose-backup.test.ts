@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { chooseBackup } from '../../../src/actions/velero/choose-backup.ts';
+import { passedOver } from '../../../src/actions/velero/early-refusal.ts';
 import { lostText } from '../../../src/actions/velero/lost.ts';
 import type { BackupFacts } from '../../../src/actions/velero/survey.ts';
 
@@ -233,4 +234,24 @@ test('a backup of which no copy is seen promises no small loss', () => {
   const restored = { namespace: 'shop', expected: [], claims: [], backup: bare, backups: [bare] };
   expect(lostText({ ...restored, inBackup: [] }, IMPACT)).toMatch(/^drctl sees no copy.*ALL their data is lost/);
   expect(lostText({ ...restored, inBackup: ['db'] }, IMPACT)).toMatch(/^The last 1h/);
+});
+
+test.each([
+  ['is older than all of this cluster', '01', /Take that one only if it is of a cluster that this one replaces/],
+  ['lies between two of this cluster', '03', /^$/],
+])('a found backup of other disks that %s is not called the right one', (_, hour, advice) => {
+  const all = [backup('first', '02'), backup('theirs', hour, { isFound: true }), backup('last', '11')];
+  const disks = new Map(all.map(({ name, isFound }) => [name, new Map([['db', isFound ? 'vol-b' : 'vol-a']])]));
+  const { guards } = chooseBackup(all, { namespace: 'shop', impactAt: IMPACT, volumes: 'restore-data', disks }, 0);
+  expect(guards.flatMap(({ next }) => next).join()).toMatch(advice);
+});
+
+test.each([
+  [{}, true],
+  [{ isFound: true as const }, false],
+])('a restore of its own backup has passed over a newer one only if that is its own too: %o', (like, isPassed) => {
+  const backups = [backup('ours', '02'), backup('newer', '11', like)];
+  const chosen = chooseBackup(backups, { namespace: 'shop', impactAt: IMPACT }, 0);
+  const claims = [{ name: 'db', state: 'restored', backup: 'ours' }] as const;
+  expect(passedOver(chosen, { backups, claims }) !== undefined).toBe(isPassed);
 });
