@@ -45,7 +45,7 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
 function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Finding | undefined {
   const backup = backupLabelOf(claim, pvs.get(claim.volumeName ?? ''), since);
   if (backup === undefined || isRestoredByStep(claim) || !neighbours.has(backup)) return undefined;
-  const text = `Claim ${claim.namespace}/${claim.name} may have the data of ANOTHER CLUSTER: Velero has read its backup ${backup} from a storage into which this cluster writes its own, and has not made it here`;
+  const text = `Claim ${claim.namespace}/${claim.name} may have the data of ANOTHER CLUSTER. This cluster did not make backup ${backup}: Velero found it in a bucket that this cluster also uses. If you want the data of that cluster, answer "accept"`;
   return { state: 'unseen', text, look: `velero backup describe ${backup}` };
 }
 

@@ -329,6 +329,14 @@ describe('words from other terminals', () => {
     },
   );
 
+  it('a word that nobody has followed is told once, also while the protection is half done', async () => {
+    const bench = new Bench(runbookOf({ p: { keep: { uses: 'toy/keep', ...gated }, b: {} } }));
+    await bench.run({ script: ({ step }) => (step === undefined ? 'yes' : 'no') });
+    await bench.store().send('run-1', word('pause', {}));
+    expect((await bench.resume()).because).toMatch(/^NOT all is protected.*Bob told/);
+    expect(await bench.resume()).toMatchObject({ exit: 'done' });
+  });
+
   it('an abort that nobody has followed is still told after a resume that was interrupted', async () => {
     const bench = gate();
     await bench.run({ script: ({ step }) => (step === undefined ? 'yes' : 'no') });

@@ -113,8 +113,8 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
     };
   }
   // one that is named is compared with those before it, as any other
-  const older = wanted.backup === undefined ? before.slice(1) : earlierThan(backup, all.filter(hasData), wanted);
-  const earlier = older.filter((one) => backup.isFound ?? !isOfNeighbour(one, all));
+  // also with those that Velero has found: a standby may have taken over from their cluster, with empty disks
+  const earlier = wanted.backup === undefined ? before.slice(1) : earlierThan(backup, all.filter(hasData), wanted);
   const gone = snapshotsGone(backup, earlier, wanted).map(({ found, ...told }) => ({
     guard: guardOf('snapshots-gone', backup.name, found, true),
     ...told,
@@ -129,7 +129,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
   return {
     backup,
     guards: [
-      ...foreign(backup, before, wanted),
+      ...foreign(backup, before, all, wanted),
       ...newerOne(backup, partial, wanted),
       ...ofAnotherSchedule(backup, all.filter(hasData), wanted),
       ...selectedOnly(backup, before, wanted),
@@ -246,18 +246,24 @@ function selectedOnly(
 }
 
 /** Clusters that share a bucket see each other's backups, and may have a namespace of the same name (velero docs: locations). */
-function foreign(chosen: BackupFacts, before: readonly BackupFacts[], wanted: Wanted): Chosen['guards'] {
+function foreign(
+  chosen: BackupFacts,
+  before: readonly BackupFacts[],
+  all: readonly BackupFacts[],
+  wanted: Wanted,
+): Chosen['guards'] {
   const { name, schedule, location } = chosen;
   const { schedules = [], backup } = wanted;
   if (backup !== undefined) return [];
   // this cluster's Velero was at work by then: what it did not make itself, another one has made
-  const made = chosen.isFound ? before.find(({ isFound }) => isFound !== true) : undefined;
+  const usable = chosen.isFound ? before.find(({ isFound }) => isFound !== true) : undefined;
+  const made = usable ?? all.find((one) => isOfNeighbour(chosen, [one]));
   if (made)
     return [
       {
         guard: guardOf('other-cluster', name, made.name, true),
         because: `backup ${name} was not made on this cluster, which had made its own before (${made.name}): it may be of another cluster that writes into the same storage`,
-        next: [`see where it is from: velero backup describe ${name}`, takeInstead(made)],
+        next: [`see where it is from: velero backup describe ${name}`, ...(usable ? [takeInstead(usable)] : [])],
       },
     ];
   if (schedules.length === 0) return [];

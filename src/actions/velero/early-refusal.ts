@@ -62,15 +62,16 @@ export function withoutLocation(
 
 /** Somebody else has restored an older backup than drctl would take. Once users write to that data, the newer one is of little use. */
 export function passedOver(
-  { backup, evidence }: Chosen,
+  choose: (among: readonly BackupFacts[]) => Chosen,
   { backups, claims }: { readonly backups: readonly BackupFacts[]; readonly claims: readonly RestoredClaim[] },
 ): Planned | undefined {
   const labels = labelsOf(claims);
-  const used = backups.find(
-    ({ name, startedAt = '' }) =>
-      labels.some((label) => isLabelOf(name, label)) && Date.parse(startedAt) < Date.parse(backup?.startedAt ?? ''),
-  );
-  if (!backup || !used || (isOfNeighbour(backup, backups) && !used.isFound)) return undefined;
+  const restored = backups.filter(({ name }) => labels.some((label) => isLabelOf(name, label)));
+  // the newer data of another cluster is no reason to leave this cluster's own
+  const isOwn = restored.every(({ isFound }) => !isFound);
+  const { backup, evidence } = choose(backups.filter((one) => !isOwn || !isOfNeighbour(one, backups)));
+  const used = restored.find(({ startedAt = '' }) => Date.parse(startedAt) < Date.parse(backup?.startedAt ?? ''));
+  if (!backup || !used) return undefined;
   return {
     effect: 'blocked',
     because: `somebody has restored backup ${used.name}. Backup ${backup.name} is newer, and from before the incident start too`,

@@ -229,8 +229,9 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const { impactAt } = situation;
   const losing = lost === undefined ? {} : { lost };
   if (refused || seen.restore || impactAt === undefined) return { ...found, ...losing };
-  const chosen = chooseBackup(seen.backups, wantedIn(given, seen, impactAt), seen.now);
-  if (!isUsed && seen.missing.length === 0) return passedOver(chosen, seen) ?? found;
+  const choose = (among: Seen['backups']): Chosen => chooseBackup(among, wantedIn(given, seen, impactAt), seen.now);
+  if (!isUsed && seen.missing.length === 0) return passedOver(choose, seen) ?? found;
+  const chosen = choose(seen.backups);
   const away = withoutLocation(chosen, seen.locations, given.veleroNamespace);
   const told =
     away?.lasting && isUsed

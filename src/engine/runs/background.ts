@@ -16,8 +16,8 @@ const HOLDS_EVERY = 30_000;
 
 export interface Background {
   stop(): Promise<void>;
-  /** Removes the words to stop that the journal now has in this last line. Until then, a process that is killed must leave them to the next. */
-  settle(ending: Pick<Ending, 'event' | 'because'>): Promise<void>;
+  /** Removes the words to stop that the journal now has in its last line, `event`. Until then, a process that is killed must leave them to the next. */
+  settle(event: Ending['event']): Promise<void>;
 }
 
 /** What goes on beside the lanes: the key is renewed, words from other terminals are read, holds are looked at. The `unheard` words stay unread. */
@@ -57,9 +57,9 @@ export function startBackground(context: RunContext, store: RunStore, unheard: r
       end.abort();
       await Promise.all(loops);
     },
-    async settle({ event, because }) {
+    async settle(event) {
       const said = unheardText(unheard);
-      const told = said !== undefined && because.includes(said) ? unheard : [];
+      const told = said !== undefined && context.drain.reason?.because.startsWith(said) ? unheard : [];
       const done = heard.filter(({ word }) => word === 'pause' || event?.type === 'run.ended');
       for (const { id } of [...told, ...done]) await store.taken(context.recorder.run, id).catch(failed);
     },

@@ -271,7 +271,7 @@ async function endRun(
       () => true,
       () => false,
     );
-    if (written) await background.settle(ending);
+    if (written) await background.settle(ending.event);
     const uid = recorder.state.opened?.target.identity.cluster.kubeSystemUid ?? target.pinned?.cluster.kubeSystemUid;
     if (written && ending.event.type === 'run.ended' && uid !== undefined)
       await handOverCluster(store, uid, recorder.run);

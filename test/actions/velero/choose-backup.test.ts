@@ -236,22 +236,34 @@ test('a backup of which no copy is seen promises no small loss', () => {
   expect(lostText({ ...restored, inBackup: ['db'] }, IMPACT)).toMatch(/^The last 1h/);
 });
 
-test.each([
-  ['is older than all of this cluster', '01', /Take that one only if it is of a cluster that this one replaces/],
-  ['lies between two of this cluster', '03', /^$/],
-])('a found backup of other disks that %s is not called the right one', (_, hour, advice) => {
-  const all = [backup('first', '02'), backup('theirs', hour, { isFound: true }), backup('last', '11')];
-  const disks = new Map(all.map(({ name, isFound }) => [name, new Map([['db', isFound ? 'vol-b' : 'vol-a']])]));
-  const { guards } = chooseBackup(all, { namespace: 'shop', impactAt: IMPACT, volumes: 'restore-data', disks }, 0);
-  expect(guards.flatMap(({ next }) => next).join()).toMatch(advice);
+test.each(['01', '03'])(
+  'a found backup of other disks, of %s:00, is a doubt, and is not called the right one',
+  (hour) => {
+    const all = [backup('first', '02'), backup('theirs', hour, { isFound: true }), backup('last', '11')];
+    const disks = new Map(all.map(({ name, isFound }) => [name, new Map([['db', isFound ? 'vol-b' : 'vol-a']])]));
+    const { guards } = chooseBackup(all, { namespace: 'shop', impactAt: IMPACT, volumes: 'restore-data', disks }, 0);
+    expect(guards.flatMap(({ next }) => next).join()).toMatch(/only if it is of a cluster that this one replaces/);
+  },
+);
+
+test.each<[string, Partial<BackupFacts>, string[]]>([
+  ['has ended with errors', { phase: 'PartiallyFailed' }, ['other-cluster']],
+  ['is of another namespace', { namespaces: ['blog'] }, ['other-cluster']],
+  ['is in another storage', { namespaces: ['blog'], location: 'standby' }, []],
+])('a found backup beside an earlier one of this cluster that %s', (_, like, guards) => {
+  expect(choose([backup('ours', '10', like), backup('theirs', '11', { isFound: true })])).toEqual([
+    'theirs',
+    ...guards,
+  ]);
 });
 
-test.each([
-  [{}, true],
-  [{ isFound: true as const }, false],
-])('a restore of its own backup has passed over a newer one only if that is its own too: %o', (like, isPassed) => {
-  const backups = [backup('ours', '02'), backup('newer', '11', like)];
-  const chosen = chooseBackup(backups, { namespace: 'shop', impactAt: IMPACT }, 0);
+test.each<[string, BackupFacts[], string | undefined]>([
+  ['its own', [backup('newer', '10')], 'newer'],
+  ["a neighbour's", [backup('theirs', '11', { isFound: true })], undefined],
+  ['both', [backup('newer', '10'), backup('theirs', '11', { isFound: true })], 'newer'],
+])('somebody has restored a backup of this cluster, and a newer one is %s', (_, more, name) => {
   const claims = [{ name: 'db', state: 'restored', backup: 'ours' }] as const;
-  expect(passedOver(chosen, { backups, claims }) !== undefined).toBe(isPassed);
+  const among = (all: readonly BackupFacts[]) => chooseBackup(all, { namespace: 'shop', impactAt: IMPACT }, 0);
+  const because = passedOver(among, { backups: [backup('ours', '02'), ...more], claims })?.because;
+  expect(/Backup (\w+) is newer/.exec(because ?? '')?.[1]).toBe(name);
 });
