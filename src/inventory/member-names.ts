@@ -6,3 +6,9 @@ export function memberEndOf(claim: string): { readonly end: string; readonly mem
   const [end, member] = ENDS.map((one) => one.exec(claim)).find(Boolean) ?? [];
   return end === undefined || member === undefined ? undefined : { end, member };
 }
+
+/** How many words two names of claims share: `data-old-mysql-0` and `data-new-mysql-0` share three. */
+export function wordsShared(one: string, other: string): number {
+  const words = new Set(other.split(/[-.]/));
+  return [...new Set(one.split(/[-.]/))].filter((word) => words.has(word)).length;
+}

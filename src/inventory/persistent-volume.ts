@@ -21,6 +21,8 @@ export interface PvFacts {
   readonly handle?: string;
   /** `server=nas share=/a`: where its CSI driver looks for the data, if its attributes say that. */
   readonly address?: string;
+  /** The selector of a claim goes by them. */
+  readonly labels?: Readonly<Record<string, string>>;
   readonly zone?: string;
   /** Where it does not say its zone as today's schedulers read it: its node affinity as it stands, null where it has none. */
   readonly unsaidZone?: { readonly affinity: JsonObject | null };
@@ -93,6 +95,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
   const optional = {
     ...source,
     address: addressOf(pv),
+    labels: pv.metadata.labels,
     movedFrom: pv.metadata.annotations?.[MOVED_FROM],
     restoredFrom: pv.metadata.labels?.['velero.io/backup-name'],
     unsaidZone: isEbs(source.driver ?? '') ? unsaidZoneIn(pv) : undefined,

@@ -1,5 +1,8 @@
 import { clusterNote } from '../inventory/cluster-note.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
+import { wordsShared } from '../inventory/member-names.ts';
+import type { PvFacts } from '../inventory/persistent-volume.ts';
+import { isOnDisk } from '../inventory/same-disk.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { HOUR, SECOND } from '../inventory/lately.ts';
 import { isProvisioned } from '../inventory/provisioned.ts';
@@ -45,9 +48,13 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
 export function ofUnknownAge(claims: readonly ClaimFacts[], at: Indexed): ClaimFacts[] {
   const dumps = [...at.dumps.values()].filter(({ createdAt }) => createdAt !== undefined && !isYoung(createdAt, at));
   const old = new Set([...dumps, ...[...at.before.values()].flat()].map(diskOf));
+  const isOld = (pv: PvFacts, claim: string): boolean => {
+    const was = at.dumped.get(claim) ?? '';
+    return old.has(diskOf(pv)) || (old.has(was) && isOnDisk(pv, was));
+  };
   return claims.filter(({ namespace, name, volumeName = '' }) => {
     const pv = at.chosen.has(`${namespace}/${name}`) ? at.pvs.get(volumeName) : undefined;
-    return pv && isYoung(pv.createdAt ?? '', at) && !at.disks?.has(diskOf(pv)) && !old.has(diskOf(pv));
+    return pv && isYoung(pv.createdAt ?? '', at) && !at.disks?.has(diskOf(pv)) && !isOld(pv, name);
   });
 }
 
@@ -63,16 +70,21 @@ function onSomeNode(claims: readonly ClaimFacts[], { chosen, pvs, nodes, since }
 
 /** Two ids may have been swapped. The tags of the provisioner still tell, also after `ebs/note-claim`. Of a copy, `chosenInstead` tells. */
 function ofOtherClaims(claims: readonly ClaimFacts[], { chosen, pvs, disks }: Indexed): string {
-  const [first, ...more] = claims.flatMap(({ namespace, name, volumeName = '' }) => {
+  const given = claims.flatMap(({ namespace, name, volumeName = '' }) => {
     const pv = chosen.has(`${namespace}/${name}`) ? pvs.get(volumeName) : undefined;
     const disk = pv && disks?.get(diskOf(pv));
     if (!disk || disk.snapshotId !== undefined || isMadeForWorkClaim(disk)) return [];
     const [place = namespace, owner = name] = [disk.tags[OWNER_TAGS.namespace], disk.tags[OWNER_TAGS.name]];
     return place === namespace && owner === name
       ? []
-      : `a person gave ${name} a disk that was made for claim ${place}/${owner}`;
+      : {
+          text: `a person gave ${name} a disk that was made for claim ${place}/${owner}`,
+          alike: wordsShared(name, owner),
+        };
   });
-  return first === undefined ? '' : `; ${first}${more.length > 0 ? ` (and ${more.length} more like it)` : ''}`;
+  // the pair that is least alike is most likely a mistake
+  const [first, ...more] = given.toSorted((a, b) => a.alike - b.alike);
+  return first === undefined ? '' : `; ${first.text}${more.length > 0 ? ` (and ${more.length} more like it)` : ''}`;
 }
 
 /** With policy Delete this is a finding of its own. */
@@ -132,7 +144,7 @@ function chosenInstead(claims: readonly ClaimFacts[], at: Indexed): string {
       const known = [...earlier, at.dumped.get(name), ...(at.bare.get(name) ?? []).map((one) => one.disk.id)];
       if (disk?.clonedFrom !== undefined && !known.includes(disk.clonedFrom))
         return `; claim ${name} may not have its own data: a person has chosen ${disk.id}, a clone of ${disk.clonedFrom}, which drctl does not know as a disk of this claim`;
-      if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, diskOf(pv), at);
+      if (earlier.length === 0 && !at.foreign.has(diskOf(pv))) return disk ? [] : dumpedNote(name, pv, at);
       // somebody may have written the name of this claim into that PersistentVolume since
       const madeFor = earlier.map((id) => at.disks?.get(id)?.madeFor.name ?? name);
       if (isOwn && madeFor.length > 0 && !madeFor.includes(name))
@@ -168,9 +180,10 @@ function onIdleCopy(claims: readonly ClaimFacts[], at: Indexed): string {
 }
 
 /** Without a cloud, nothing tells whether the chosen volume is a copy of the dumped one, or of what time. */
-function dumpedNote(claim: string, chosen: string, { dumped }: Indexed): string[] {
+function dumpedNote(claim: string, pv: PvFacts, { dumped }: Indexed): string[] {
+  const chosen = diskOf(pv);
   const was = dumped.get(claim) ?? chosen;
-  return was === chosen
+  return was === chosen || isOnDisk(pv, was)
     ? []
     : [`; claim ${claim} may not have the data of ${was}, its volume in the manifests: a person has chosen ${chosen}`];
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { KubeObject } from '../../src/ports/read-world.ts';
 import { pvObject } from '../inventory/objects.ts';
 import { AFTER, BEFORE, claim, look, readyPod } from './shop.ts';
 
@@ -17,4 +18,18 @@ it.each([
   const objects = [claim, volume('pv-0', 'fs-2', AFTER), readyPod('db-0')];
   const findings = await look({ objects, files, noCloud: true }, ['/m'], { chosen: ['shop/data-db-0'] });
   expect(findings.find((one) => one.text.includes('are Bound'))?.text).toMatch(text);
+});
+
+it('a dump with the in-tree plug-in and a volume of its CSI driver are on one disk', async () => {
+  const on = (name: string, source: object, at: string) => {
+    const pv: KubeObject = volume(name, 'x', at);
+    return { ...pv, spec: { ...(pv['spec'] as object), csi: undefined, ...source } };
+  };
+  const items = [claim, on('dumped', { gcePersistentDisk: { pdName: 'a' } }, BEFORE)];
+  const files = [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items }) }];
+  const csi = { driver: 'pd.csi.storage.gke.io', volumeHandle: 'projects/p/zones/z/disks/a' };
+  const objects = [claim, on('pv-0', { csi }, AFTER), readyPod('db-0')];
+  const found = await look({ objects, files, noCloud: true }, ['/m'], { chosen: ['shop/data-db-0'] });
+  expect(JSON.stringify(found)).toMatch(/on their old volumes/);
+  expect(JSON.stringify(found)).not.toContain('may not have the data');
 });

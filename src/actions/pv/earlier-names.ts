@@ -1,5 +1,5 @@
 import type { Match } from '../../inventory/match.ts';
-import { memberEndOf } from '../../inventory/member-names.ts';
+import { memberEndOf, wordsShared } from '../../inventory/member-names.ts';
 import type { PvFacts } from '../../inventory/persistent-volume.ts';
 
 const SHOWN = 2;
@@ -24,7 +24,7 @@ export function renamedLines(match: Match): string[] {
 function bareLines({ claim, unaskedDisks }: Match): string[] {
   const end = memberEndOf(claim.name)?.end;
   const own = unaskedDisks.filter(({ madeFor: { name = '' } }) => end !== undefined && name.endsWith(end));
-  const disks = own.length > 0 ? own : unaskedDisks;
+  const disks = mostAlikeFirst(claim.name, own.length > 0 ? own : unaskedDisks, ({ madeFor }) => madeFor.name);
   // to show only some of many would suggest that the right one is among them
   return (disks.length > SHOWN ? [] : disks).map(
     ({ id, madeFor: { name = '' }, clusters }) =>
@@ -54,8 +54,14 @@ const ORDINAL = /-\d+$/;
 /** The disk of another member has that member's data. So where some have the number of this one, only those count. */
 function earlierOf(match: Match): PvFacts[] {
   const own = match.unasked.filter((pv) => isSameMember(match, pv));
-  const alike = (pv: PvFacts): number => commonStart(match.claim.name, pv.claim?.name ?? '');
-  return (own.length > 0 ? own : match.unasked).toSorted((a, b) => alike(b) - alike(a));
+  return mostAlikeFirst(match.claim.name, own.length > 0 ? own : match.unasked, (pv) => pv.claim?.name);
+}
+
+/** A release with another name changes one word in the middle, and the word for the service stays. */
+function mostAlikeFirst<T>(claim: string, all: readonly T[], nameOf: (one: T) => string | undefined): T[] {
+  const by = (likeness: typeof wordsShared, a: T, b: T): number =>
+    likeness(claim, nameOf(b) ?? '') - likeness(claim, nameOf(a) ?? '');
+  return all.toSorted((a, b) => by(wordsShared, a, b) || by(commonStart, a, b));
 }
 
 function isSameMember({ claim }: Match, pv: PvFacts): boolean {

@@ -14,8 +14,7 @@ export function deleteNewClaim(
   { endpoint }: Situation,
   next?: PvFacts,
 ): Change {
-  // a provisioner may name the folder after the claim
-  const isSame = next?.handle !== undefined && next.handle === pv.handle && next.address === pv.address;
+  const isSame = next !== undefined && isSameFolder(pv, next);
   // a disk that EC2 does not have any more cannot be kept: nobody is to miss it later
   const handle = ec2VolumeIdOf(pv.handle) === undefined ? pv.handle : cloud?.id;
   return deleteObject({
@@ -29,6 +28,14 @@ export function deleteNewClaim(
     },
     because: `made after the incident start, on the new volume ${pv.name} (${handle ?? 'disk not seen'}), which is kept`,
   });
+}
+
+/** A provisioner may name the folder after the claim. The drivers of NFS and SMB then put it into `subDir`, and their handles still differ. */
+function isSameFolder(one: PvFacts, other: PvFacts): boolean {
+  if (one.address !== other.address || one.driver !== other.driver) return false;
+  return (
+    (one.handle !== undefined && one.handle === other.handle) || /\bsubdir=[^\s$]+(?: |$)/i.test(one.address ?? '')
+  );
 }
 
 /** One that nothing was ever made for; the door reads back that this is still so. */

@@ -13,6 +13,7 @@ import { retainAllLine, retainLine, saveLine } from '../../model/retain-line.ts'
 import { showLine, snapshotsLine, snapshotsOf, unusedClaimLine } from '../next.ts';
 import { chooseLines, nameOf } from './choose-lines.ts';
 import { renamedLines } from './earlier-names.ts';
+import { freeLines } from './free-lines.ts';
 import { crossedLines, remakeLines, stopLines, terminatingLines, twinLines } from './remake-lines.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
@@ -227,20 +228,6 @@ function lostClusterLines({ candidates }: Match): string[] {
   return isEach
     ? names.toSorted().map((name) => `if ${name} is the cluster that was lost: --lost-cluster ${name}`)
     : [];
-}
-
-/** Somebody has taken their `claimRef` off, to make them available again. Those that a person wrote often never had one. */
-function freeLines({ claim, free }: Match): string[] {
-  // a provisioner has found the disks again: the others are those of other members
-  const disk = claim.dumps?.get(claim.dumpedOn ?? '')?.handle;
-  const own = free.find(({ handle }) => disk !== undefined && handle === disk);
-  if (own)
-    return [
-      `${own.name} is free, and on the disk that the manifests give this claim: --choose ${claim.namespace}/${claim.name}=${own.name}`,
-    ];
-  return [...new Set([...free.map(({ name }) => name), ...(claim.unpaired ?? [])])]
-    .slice(0, 3)
-    .map((name) => `if ${name}, which is for no claim, is right: --choose ${claim.namespace}/${claim.name}=${name}`);
 }
 
 /** Another PersistentVolume lies over the disk of a claim. One that is for no claim can serve as it is. */

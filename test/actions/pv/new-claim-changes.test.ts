@@ -18,3 +18,18 @@ it.each([
     { kind, what: expect.stringContaining(what) as string },
   ]);
 });
+
+it.each([
+  ['server=nas share=/a subdir=shop/db', 'server=nas share=/a subdir=shop/db', true],
+  ['server=nas share=/a subdir=shop/db', 'server=nas share=/a subdir=pvc-1', false],
+  ['server=nas share=/a', 'server=nas share=/a', false],
+  ['server=nas subDir=a/${pv.metadata.name}', 'server=nas subDir=a/${pv.metadata.name}', false],
+])('two handles at %s and at %s are one folder: %s', (one, other, isSame) => {
+  const situation = { address: 't/rebind', target: 't', endpoint: 'cluster', baseDir: '/' } as const;
+  const [pv, next] = [
+    { ...folder('new', 'b'), address: one },
+    { ...folder('old', 'a'), address: other },
+  ];
+  const change = deleteNewClaim(claimFactsOf(claimObject()), { pv, attachments: [] }, situation, next);
+  expect(JSON.stringify(change.body).includes('sameAs')).toBe(isSame);
+});

@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import { blockedByTemplate } from '../../../src/actions/pv/unclaimed.ts';
+import { pvFactsOf } from '../../../src/inventory/persistent-volume.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import type { Still } from '../../inventory/still-world.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+/** A tired person pastes the first `--choose`. */
+async function offers(claim: string, spec: object, still: Still): Promise<string[]> {
+  const text = JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: claim }, spec });
+  const objects = [namespaceObject(), nodeObject(), ...(still.objects ?? [])];
+  const planned = await planIn(
+    pvRebind,
+    { namespace: 'shop', manifests: '/m' },
+    { ...still, objects, files: [{ path: '/m/a.yaml', text }] },
+  );
+  return planned.effect === 'blocked' ? planned.next.filter((line) => /--choose \S+=(?!ID)/.test(line)) : [];
+}
+
+function share(name: string, use: string): KubeObject {
+  const pv = pvObject({ name, handle: name, driver: 'nfs.csi.k8s.io', claim: undefined, phase: 'Available' });
+  return { ...pv, metadata: { ...pv.metadata, labels: { use } } };
+}
+
+it.each([
+  ['films', [/fits its selector.*=nfs-2$/]],
+  ['books', [/does NOT fit.*=nfs-1$/, /does NOT fit.*=nfs-2$/]],
+])('a claim that selects %s is offered what fits, or is told that nothing does', async (use, lines) => {
+  const objects = [share('nfs-1', 'music'), share('nfs-2', 'films')];
+  expect(await offers('media', { selector: { matchLabels: { use } } }, { objects })).toEqual(
+    lines.map((one): unknown => expect.stringMatching(one)),
+  );
+});
+
+it.each([
+  ['mysql', true],
+  ['redis', true],
+  ['mysql', false],
+  ['redis', false],
+])(
+  'after a release was renamed, %s is first offered its own disk (with PersistentVolumes: %s)',
+  async (service, hasVolumes) => {
+    const services = ['mysql', 'redis'];
+    const objects = services.map((one) =>
+      pvObject({ name: `pv-${one}`, handle: `vol-${one}`, claim: `shop/data-old-${one}-0` }),
+    );
+    const volumes = services.map((one) => ec2VolumeFor(`vol-${one}`, `data-old-${one}-0`));
+    const [first] = await offers(`data-new-${service}-0`, {}, { objects: hasVolumes ? objects : [], volumes });
+    expect(first).toMatch(new RegExp(`=(pv|vol)-${service}$`));
+  },
+);
+
+const template = (use: string) => ({
+  spec: { selector: { matchLabels: { use } }, resources: { requests: { storage: '1Gi' } } },
+});
+
+it.each([
+  [
+    'monitoring.coreos.com/v1',
+    'Prometheus',
+    { storage: { volumeClaimTemplate: template('films') } },
+    'shop/CLAIM=nfs-2',
+  ],
+  ['monitoring.coreos.com/v1', 'Prometheus', { storage: { volumeClaimTemplate: template('books') } }, undefined],
+  ['monitoring.coreos.com/v1', 'ServiceMonitor', { selector: { matchLabels: { use: 'films' } } }, undefined],
+  ['postgresql.cnpg.io/v1', 'Cluster', { storage: { pvcTemplate: { volumeName: 'nfs-2' } } }, 'shop/db-1=nfs-2'],
+])('%s %s %j waits for a volume of the manifests: %s', (apiVersion, kind, spec, choice) => {
+  const situation = { address: 't/rebuild', target: 't', endpoint: 'cluster', baseDir: '/' } as const;
+  const manifest = { apiVersion, kind, metadata: { name: 'db' }, spec };
+  const planned = blockedByTemplate([pvFactsOf(share('nfs-2', 'films'))], [manifest], 'shop', situation);
+  expect(planned && /--choose (\S+)/.exec(blockedBecause(planned))?.[1]).toBe(choice);
+});
