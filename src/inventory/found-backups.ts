@@ -19,7 +19,7 @@ interface Origin {
 
 /**
  * Whether another cluster that lives beside this one has most likely made the backup. Velero has found it, and this cluster had written its
- * own into that storage before. That other cluster may also be the one from which this one has taken over: so this is a reason to ask, never one to drop a doubt.
+ * own into that storage before. That other cluster may also be the one from which this one has taken over: so a backup that drctl takes is still compared with it.
  */
 export function isOfNeighbour(backup: Origin, all: readonly Origin[]): boolean {
   const isEarlierOwn = (one: Origin): boolean =>

@@ -2,7 +2,7 @@ import { clusterNote } from '../inventory/cluster-note.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { wordsShared } from '../inventory/member-names.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
-import { isOnDisk } from '../inventory/same-disk.ts';
+import { diskKeysOf } from '../inventory/same-disk.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { HOUR, SECOND } from '../inventory/lately.ts';
 import { isProvisioned } from '../inventory/provisioned.ts';
@@ -48,10 +48,8 @@ export function notesOn(claims: readonly ClaimFacts[], at: Indexed): string {
 export function ofUnknownAge(claims: readonly ClaimFacts[], at: Indexed): ClaimFacts[] {
   const dumps = [...at.dumps.values()].filter(({ createdAt }) => createdAt !== undefined && !isYoung(createdAt, at));
   const old = new Set([...dumps, ...[...at.before.values()].flat()].map(diskOf));
-  const isOld = (pv: PvFacts, claim: string): boolean => {
-    const was = at.dumped.get(claim) ?? '';
-    return old.has(diskOf(pv)) || (old.has(was) && isOnDisk(pv, was));
-  };
+  const isOld = (pv: PvFacts, claim: string): boolean =>
+    old.has(diskOf(pv)) || (old.has(at.dumped.get(claim) ?? '') && isOnDumpedDisk(claim, pv, at));
   return claims.filter(({ namespace, name, volumeName = '' }) => {
     const pv = at.chosen.has(`${namespace}/${name}`) ? at.pvs.get(volumeName) : undefined;
     return pv && isYoung(pv.createdAt ?? '', at) && !at.disks?.has(diskOf(pv)) && !isOld(pv, name);
@@ -79,7 +77,7 @@ function ofOtherClaims(claims: readonly ClaimFacts[], { chosen, pvs, disks }: In
       ? []
       : {
           text: `a person gave ${name} a disk that was made for claim ${place}/${owner}`,
-          alike: wordsShared(name, owner),
+          alike: place === namespace ? wordsShared(name, owner) : 0,
         };
   });
   // the pair that is least alike is most likely a mistake
@@ -179,11 +177,19 @@ function onIdleCopy(claims: readonly ClaimFacts[], at: Indexed): string {
   return `; claim ${name} is on ${disk.id}, a copy from a snapshot. Unless it ran on that copy before, what it wrote after ${taken}Z is lost${others}`;
 }
 
+/** The dump may name the disk by the in-tree plug-in, and the volume by the CSI driver. Only the whole dump has the zone. */
+function isOnDumpedDisk(claim: string, pv: PvFacts, { dumped, dumps }: Indexed): boolean {
+  const dump = [...dumps.values()].find((one) => diskOf(one) === dumped.get(claim));
+  if (!dump) return false;
+  const keyOf = diskKeysOf([pv, dump]);
+  return keyOf(pv) !== undefined && keyOf(pv) === keyOf(dump);
+}
+
 /** Without a cloud, nothing tells whether the chosen volume is a copy of the dumped one, or of what time. */
-function dumpedNote(claim: string, pv: PvFacts, { dumped }: Indexed): string[] {
+function dumpedNote(claim: string, pv: PvFacts, at: Indexed): string[] {
   const chosen = diskOf(pv);
-  const was = dumped.get(claim) ?? chosen;
-  return was === chosen || isOnDisk(pv, was)
+  const was = at.dumped.get(claim) ?? chosen;
+  return was === chosen || isOnDumpedDisk(claim, pv, at)
     ? []
     : [`; claim ${claim} may not have the data of ${was}, its volume in the manifests: a person has chosen ${chosen}`];
 }

@@ -20,16 +20,24 @@ it.each([
   expect(findings.find((one) => one.text.includes('are Bound'))?.text).toMatch(text);
 });
 
-it('a dump with the in-tree plug-in and a volume of its CSI driver are on one disk', async () => {
-  const on = (name: string, source: object, at: string) => {
-    const pv: KubeObject = volume(name, 'x', at);
-    return { ...pv, spec: { ...(pv['spec'] as object), csi: undefined, ...source } };
-  };
-  const items = [claim, on('dumped', { gcePersistentDisk: { pdName: 'a' } }, BEFORE)];
-  const files = [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items }) }];
-  const csi = { driver: 'pd.csi.storage.gke.io', volumeHandle: 'projects/p/zones/z/disks/a' };
-  const objects = [claim, on('pv-0', { csi }, AFTER), readyPod('db-0')];
-  const found = await look({ objects, files, noCloud: true }, ['/m'], { chosen: ['shop/data-db-0'] });
-  expect(JSON.stringify(found)).toMatch(/on their old volumes/);
-  expect(JSON.stringify(found)).not.toContain('may not have the data');
-});
+it.each([
+  ['z', true],
+  ['y', false],
+])(
+  'a dump with the in-tree plug-in in zone %s, and a volume of its CSI driver in zone z, are on one disk: %s',
+  async (zone, isSame) => {
+    const matchExpressions = [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: [zone] }];
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+    const on = (name: string, source: object, at: string) => {
+      const pv: KubeObject = volume(name, 'x', at);
+      return { ...pv, spec: { ...(pv['spec'] as object), csi: undefined, ...source } };
+    };
+    const items = [claim, on('dumped', { gcePersistentDisk: { pdName: 'a' }, nodeAffinity }, BEFORE)];
+    const files = [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items }) }];
+    const csi = { driver: 'pd.csi.storage.gke.io', volumeHandle: 'projects/p/zones/z/disks/a' };
+    const objects = [claim, on('pv-0', { csi }, AFTER), readyPod('db-0')];
+    const found = await look({ objects, files, noCloud: true }, ['/m'], { chosen: ['shop/data-db-0'] });
+    const text = JSON.stringify(found);
+    expect([text.includes('on their old volumes'), text.includes('may not have the data')]).toEqual([isSame, !isSame]);
+  },
+);

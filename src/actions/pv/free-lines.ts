@@ -15,7 +15,7 @@ export function freeLines({ claim, free }: Match): string[] {
   const isSelected = (name: string): boolean =>
     selects(selector, (free.find((pv) => pv.name === name) ?? claim.dumps?.get(name))?.labels ?? {});
   const selected = selector === undefined ? [] : names.filter(isSelected);
-  const verdict = selected.length > 0 ? ' and fits its selector' : ' and does NOT fit its selector';
+  const verdict = ` and ${selected.length > 0 ? 'fits' : 'does NOT fit'} the selector of ${claim.name}`;
   const what = `which is for no claim${selector === undefined ? '' : verdict}`;
   return (selected.length > 0 ? selected : names)
     .slice(0, 3)

@@ -1,6 +1,5 @@
-import { isCustom } from '../../inventory/custom-kinds.ts';
-import { fieldOf, textAt } from '../../inventory/fields.ts';
-import { selects } from '../../inventory/label-selector.ts';
+import { textAt } from '../../inventory/fields.ts';
+import { cloudNativePg } from '../../inventory/operators/cloudnative-pg.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
@@ -28,7 +27,7 @@ export function unclaimedText([first, ...more]: readonly PvFacts[], namespace: s
 }
 
 /**
- * A template names or selects such a volume, and only its controller knows the name of the claim. That claim would stay Pending. drctl makes no
+ * A template names such a volume, and only its controller knows the name of the claim. That claim would stay Pending. drctl makes no
  * volume without a claim, because any other claim could take it.
  */
 export function blockedByTemplate(
@@ -38,17 +37,18 @@ export function blockedByTemplate(
   situation: Situation,
 ): Planned | undefined {
   if (unclaimed.length === 0) return undefined;
+  const volumes = new Set(unclaimed.map(({ name }) => name));
   for (const manifest of manifests) {
-    const { kind, metadata } = manifest;
+    const { kind, metadata, spec } = manifest;
     if ((metadata.namespace ?? namespace) !== namespace) continue;
-    for (const { name } of askedBy(manifest, unclaimed)) {
+    for (const [, name = ''] of JSON.stringify(spec ?? {}).matchAll(/"volumeName":"([^"]+)"/g)) {
       const means = 'To go on without that volume';
       const guard: Guard = { name: 'unclaimed', object: name, evidence: digestOf(name), overridable: true, means };
-      if (isOverridden(guard, situation)) continue;
+      if (!volumes.has(name) || isOverridden(guard, situation)) continue;
       return {
         effect: 'blocked',
         because: `${kind} ${metadata.name} asks for PersistentVolume ${name}, and drctl does not know the name of the claim that it makes`,
-        next: [namingLine(manifest, namespace, name)],
+        next: [`name that claim. ${namingOf(manifest)}: --choose ${namespace}/CLAIM=${name}`],
         guards: [guard],
         lasting: true,
       };
@@ -57,26 +57,10 @@ export function blockedByTemplate(
   return undefined;
 }
 
-/** By name, or by a selector. `pv/rebind` knows the claims of Kubernetes' own kinds, and offers what their selectors fit. */
-function askedBy({ apiVersion, kind, spec }: KubeObject, volumes: readonly PvFacts[]): PvFacts[] {
-  const names = new Set([...JSON.stringify(spec ?? {}).matchAll(/"volumeName":"([^"]+)"/g)].map(([, name]) => name));
-  const selectors = isCustom(apiVersion, kind) ? claimSelectorsIn(spec) : [];
-  return volumes.filter(
-    ({ name, labels }) => names.has(name) || (labels && selectors.some((one) => selects(one, labels))),
-  );
-}
-
-/** The spec of a claim is known by its request for storage. */
-function claimSelectorsIn(value: unknown): unknown[] {
-  if (typeof value !== 'object' || value === null) return [];
-  const selector =
-    fieldOf(value, 'resources', 'requests', 'storage') === undefined ? undefined : fieldOf(value, 'selector');
-  return selector === undefined ? Object.values(value).flatMap(claimSelectorsIn) : [selector];
-}
-
-function namingLine(manifest: KubeObject, namespace: string, volume: string): string {
-  const first = `${manifest.metadata.name}-1`;
-  return operatorOf(manifest)?.marksOf(manifest, first) === undefined
-    ? `name that claim. A StatefulSet calls it TEMPLATE-SET-0: --choose ${namespace}/CLAIM=${volume}`
-    : `if it has the data of its first member: --choose ${namespace}/${first}=${volume}`;
+/** Which member and which of its volumes it is, only a person knows. */
+function namingOf(manifest: KubeObject): string {
+  const { name } = manifest.metadata;
+  return operatorOf(manifest) === cloudNativePg
+    ? `Its operator calls the claims of its members ${name}-1, ${name}-2, and those for the WAL ${name}-1-wal`
+    : 'A StatefulSet calls it TEMPLATE-SET-0';
 }

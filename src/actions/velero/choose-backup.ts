@@ -12,6 +12,7 @@ import type { CopiedDisks, SnapshotsLeft } from './copied-disks.ts';
 import { newerBackup, newestAfter } from './newer-backups.ts';
 import { noBackup } from './no-backup.ts';
 import { claimsIn, noCopySeen } from './no-copy-seen.ts';
+import { withOrigin } from './origin-advice.ts';
 import { missingSnapshotsText, snapshotsGone } from './snapshots-gone.ts';
 import { concerns, type BackupFacts, type LocationFacts, type ScheduleFacts } from './survey.ts';
 
@@ -136,7 +137,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
       ...doubtsOf(backup, earlier[0], wanted, now),
       ...(gone.length > 0 ? gone : unseen),
       ...replacedIn(backup, earlier, wanted),
-    ],
+    ].map((one) => ({ ...one, next: one.next.map((line) => withOrigin(line, backup, all)) })),
     warning: mindOf(missingSnapshotsText(backup, wanted), newerText(backup, all.filter(hasData), wanted)).mind,
     evidence,
   };
@@ -361,9 +362,7 @@ function replacedIn(
       because: `backup ${backup.name} has other disks than an earlier one (${other.name}): ${replaced.join(', ')} ${replaced.length === 1 ? 'was' : 'were'} made anew in between, maybe empty, by a disaster that began earlier, or ${replaced.length === 1 ? 'is' : 'are'} of another cluster that writes into the same storage`,
       next: [
         `if it began before ${backup.startedAt ?? ''}, say so: --incident-start TIME`,
-        other.isFound && !backup.isFound
-          ? `this cluster has made ${backup.name}, and not ${other.name}. Take that one only if it is of a cluster that this one replaces: --backup ${other.name}`
-          : `or name the right one: --backup ${other.name}`,
+        `or name the right one: --backup ${other.name}`,
       ],
     },
   ];

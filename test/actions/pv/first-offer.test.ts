@@ -25,7 +25,7 @@ function share(name: string, use: string): KubeObject {
 }
 
 it.each([
-  ['films', [/fits its selector.*=nfs-2$/]],
+  ['films', [/fits the selector of media.*=nfs-2$/]],
   ['books', [/does NOT fit.*=nfs-1$/, /does NOT fit.*=nfs-2$/]],
 ])('a claim that selects %s is offered what fits, or is told that nothing does', async (use, lines) => {
   const objects = [share('nfs-1', 'music'), share('nfs-2', 'films')];
@@ -52,23 +52,12 @@ it.each([
   },
 );
 
-const template = (use: string) => ({
-  spec: { selector: { matchLabels: { use } }, resources: { requests: { storage: '1Gi' } } },
-});
-
 it.each([
-  [
-    'monitoring.coreos.com/v1',
-    'Prometheus',
-    { storage: { volumeClaimTemplate: template('films') } },
-    'shop/CLAIM=nfs-2',
-  ],
-  ['monitoring.coreos.com/v1', 'Prometheus', { storage: { volumeClaimTemplate: template('books') } }, undefined],
-  ['monitoring.coreos.com/v1', 'ServiceMonitor', { selector: { matchLabels: { use: 'films' } } }, undefined],
-  ['postgresql.cnpg.io/v1', 'Cluster', { storage: { pvcTemplate: { volumeName: 'nfs-2' } } }, 'shop/db-1=nfs-2'],
-])('%s %s %j waits for a volume of the manifests: %s', (apiVersion, kind, spec, choice) => {
+  ['monitoring.coreos.com/v1', 'Prometheus', 'TEMPLATE-SET-0'],
+  ['postgresql.cnpg.io/v1', 'Cluster', 'db-1, db-2'],
+])('a template of %s %s names a volume: its claim is called like %s', (apiVersion, kind, naming) => {
   const situation = { address: 't/rebuild', target: 't', endpoint: 'cluster', baseDir: '/' } as const;
-  const manifest = { apiVersion, kind, metadata: { name: 'db' }, spec };
+  const manifest = { apiVersion, kind, metadata: { name: 'db' }, spec: { template: { volumeName: 'nfs-2' } } };
   const planned = blockedByTemplate([pvFactsOf(share('nfs-2', 'films'))], [manifest], 'shop', situation);
-  expect(planned && /--choose (\S+)/.exec(blockedBecause(planned))?.[1]).toBe(choice);
+  expect(planned && blockedBecause(planned)).toContain(naming);
 });

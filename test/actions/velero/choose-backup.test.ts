@@ -267,3 +267,11 @@ test.each<[string, BackupFacts[], string | undefined]>([
   const because = passedOver(among, { backups: [backup('ours', '02'), ...more], claims })?.because;
   expect(/Backup (\w+) is newer/.exec(because ?? '')?.[1]).toBe(name);
 });
+
+test('a found backup with more volumes is not offered without a word of its origin', () => {
+  const all = [backup('first', '02'), backup('theirs', '03', { isFound: true, copies: 2 }), backup('last', '11')];
+  const { guards } = chooseBackup(all, { namespace: 'shop', impactAt: IMPACT, volumes: 'restore-data' }, 0);
+  expect(guards.flatMap(({ next }) => next).filter((line) => line.includes('--backup theirs'))).toEqual([
+    expect.stringContaining('this cluster has made last, and not theirs'),
+  ]);
+});
