@@ -42,7 +42,7 @@ export function withWayToKeep(error: unknown, target: Target, namespace: string)
   const keep = inPlace(retainAllLine(namespace), 'cluster', contextsOf(target));
   const nextSteps = [
     ...error.nextSteps,
-    `nothing was protected. If ${namespace} is being deleted, keep its volumes now: ${keep}`,
+    `nothing was protected by this command. If ${namespace} is being deleted, keep its volumes now: ${keep}`,
   ];
   return new DrctlError(error.code, error.blame, error.message, { exit: error.exit, nextSteps, cause: error });
 }

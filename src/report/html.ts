@@ -67,7 +67,7 @@ function head(report: Report): string[] {
         ['Objective', objective.text],
         ['Runbook', report.runbook],
         ['Cluster', target.cluster ?? 'not known'],
-        ['AWS', target.account ?? 'none'],
+        ['AWS', target.account ?? 'none when the run began'],
       ],
     ),
   ];

@@ -22,7 +22,7 @@ function head(report: Report): string[] {
         ['Runbook', report.runbook],
         ['Target', `${report.target.name} (${report.target.class})`],
         ['Cluster', report.target.cluster ?? 'not known'],
-        ['AWS', report.target.account ?? 'none'],
+        ['AWS', report.target.account ?? 'none when the run began'],
         ['Incident start', report.impactAt ?? 'not said'],
         ['Run opened', time(report.startedAt)],
         ['Run ended', report.finishedAt === undefined ? `not yet: ${report.because}` : time(report.finishedAt)],

@@ -1,8 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Digest } from '../../model/digest.ts';
 import { DrctlError } from '../../model/errors.ts';
 import { contextsOf } from '../../model/in-context.ts';
 import type { RunOpened } from '../../model/journal.ts';
 import { stepsOf, type Plan } from '../../model/plan.ts';
+import { commandLine } from '../../model/quote.ts';
 import type { Identity } from '../../model/target.ts';
 import { hasEnded, type RunState } from '../../journal/fold.ts';
 import type { Recovered } from '../../ports/prover.ts';
@@ -69,7 +71,7 @@ export async function openRun(request: OpenRequest): Promise<RunResult> {
     return { identity: found, volumes: before, plan: await planFor({ ...request, isUrgent }, found, new Set()) };
   });
   const lacking = lackingIn(plan, phasesUntil(request.runbook, request.untilPhase));
-  if (lacking.missing.length > 0 && (await protectionIn(plan, request)).length === 0) throw notPermitted(plan);
+  if (lacking.missing.length > 0 && (await protectionIn(plan, request)).length === 0) throw notPermitted(plan, request);
   if (isHopeless(plan, lacking)) throw cannotBegin(lacking);
   if (request.reviewed) validateReviewed(request.reviewed, plan);
   await claimCluster({
@@ -223,13 +225,17 @@ function cannotBegin({ blocked }: Lacking): DrctlError {
   });
 }
 
-function notPermitted(plan: Plan): DrctlError {
+function notPermitted(plan: Plan, { runbook, parameters }: OpenRequest): DrctlError {
+  const given = Object.entries(parameters)
+    .filter(([name, value]) => !isDeepStrictEqual(value, runbook.parameters[name]?.default))
+    .flatMap(([name, value]) => ['--param', `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`]);
+  const flags = ['--runbook', runbook.name, '--target', plan.target.name, '--missing', ...given];
   const list = plan.missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`);
   return new DrctlError('NotPermitted', 'target', `drctl cannot do what the plan needs: ${list.join('; ')}`, {
     exit: 'refused',
     nextSteps: [
       'install what the cluster lacks, and ask for the rights that you lack',
-      `drctl target rbac --runbook ${plan.runbook.name} --target ${plan.target.name} --missing prints these rights as roles`,
+      `print these rights as roles. For a runbook of your own, put its file in place of its name: ${commandLine(['drctl', 'target', 'rbac', ...flags])}`,
     ],
   });
 }
