@@ -150,7 +150,7 @@ export function withoutDisks(
 }
 
 /** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
-export function survived(survivors: readonly PvFacts[], evidence: Evidence, when: Told): Planned {
+export function survived(survivors: readonly Survivor[], evidence: Evidence, when: Told): Planned {
   const { impactAt, backup } = when;
   const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
   const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
@@ -183,13 +183,12 @@ const ONLY_OBJECTS =
   'if each claim is on its old volume, restore only the other objects: give this step `volumes: never`, and resume with --accept-definition --because "…"';
 
 /** First the claims get their old volumes. Once they have them, the step can do without volumes. */
-function rebindLines(old: readonly PvFacts[], when: Told): string[] {
+function rebindLines(old: readonly Survivor[], when: Told): string[] {
   const claims = old.flatMap(({ phase, claim }) => (phase === 'Bound' ? [] : (claim ?? [])));
   const [first] = claims;
   if (!first) return [ONLY_OBJECTS];
   // restored since the incident start, and lost again: such a claim has several volumes, and one plain step cannot tell them apart
-  if (old.some(({ createdAt }) => isMadeAfter(createdAt, when.impactAt)))
-    return backOnOldVolumes(first.namespace, when);
+  if (old.some(({ isCopy }) => isCopy)) return backOnOldVolumes(first.namespace, when);
   const names = new Set(claims.flatMap(({ namespace, name }) => (namespace === first.namespace ? name : [])));
   const input = `namespace: ${first.namespace}, claims: [${[...names].join(', ')}]`;
   return [

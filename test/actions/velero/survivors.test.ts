@@ -49,7 +49,11 @@ it.each([
   ['Bound', 'give this step `volumes: never`'],
 ] as const)('the first advice for an old volume that is %s can be pasted', (phase, advice) => {
   const old = pvFactsOf(pvObject({ claim: 'shop/files', phase }));
-  const planned = survived([old], { title: 'Volumes', columns: [], rows: [] }, { target: 'prod' });
+  const planned = survived(
+    [{ ...old, isCopy: false }],
+    { title: 'Volumes', columns: [], rows: [] },
+    { target: 'prod' },
+  );
   expect(planned.effect === 'blocked' && planned.next[0]).toContain(advice);
 });
 
@@ -154,7 +158,7 @@ it.each([
   [AFTER, 'made after the incident start'],
   ['2026-11-01T00:00:00Z', 'survives'],
 ])('of a Bound volume that was made at %s, a refusal says: %s', (createdAt, said) => {
-  const facts = { ...pvFactsOf(pvObject({ phase: 'Bound' })), createdAt };
+  const facts = { ...pvFactsOf(pvObject({ phase: 'Bound' })), createdAt, isCopy: false };
   expect(
     blockedBecause(survived([facts], { title: 'Backups', columns: [], rows: [] }, { impactAt, target: 'prod' })),
   ).toContain(said);
@@ -163,14 +167,18 @@ it.each([
 it('only a person who has named a backup is told how to leave a volume that survives', () => {
   const told = (more: object) =>
     JSON.stringify(
-      survived([pvFactsOf(pvObject())], { title: '', columns: [], rows: [] }, { impactAt, target: 'prod', ...more }),
+      survived(
+        [{ ...pvFactsOf(pvObject()), isCopy: false }],
+        { title: '', columns: [], rows: [] },
+        { impactAt, target: 'prod', ...more },
+      ),
     );
   expect(told({})).not.toContain('delete pv');
   expect(told({ backup: 'nightly' })).toMatch(/Retain.* > pv-0.yaml && kubectl delete pv pv-0/);
 });
 
 it('a restored volume that has lost its claim again leads to the runbook that tells volumes apart', () => {
-  const again = { ...pvFactsOf(pvObject()), createdAt: AFTER };
+  const again = { ...pvFactsOf(pvObject()), createdAt: AFTER, isCopy: true };
   const planned = survived([again], { title: '', columns: [], rows: [] }, { impactAt, target: 'prod', run: 'r1' });
   expect(planned.effect === 'blocked' && planned.next.slice(0, 2)).toEqual([
     expect.stringContaining('drctl abort r1'),
