@@ -21,7 +21,7 @@ export function notesOn(roles: readonly Json[], { remade }: Pick<Needs, 'remade'
     storage !== '' &&
       `Kubernetes cannot limit the right to change ${storage} to one namespace.\nWith it, a person can have the disks or snapshots of any namespace deleted.`,
     writtenAmong(WORKLOADS, roles) !== '' &&
-      'Whoever may change a workload can use each Secret and ServiceAccount of its namespace.\nIn the namespace of Argo CD, that gives the rights of Argo CD.',
+      'A person who may change a workload can use each Secret and ServiceAccount of its namespace.\nIn the namespace of Argo CD, that gives the rights of Argo CD.',
   ].filter((note) => note !== false);
 }
 

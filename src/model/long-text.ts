@@ -1,7 +1,7 @@
-/** A text, or a function that gives it in pieces. The plan of ten thousand volumes has some 25 MB: a file gets it piece by piece. */
+/** A text, or a function that gives it in pieces. A large plan is written to its file piece by piece. */
 export type LongText = string | (() => Iterable<string>);
 
-/** In characters. The C library keeps much of the memory that it has given out for larger pieces. */
+/** In characters. */
 const PIECE = 1 << 15;
 
 /** Parts of a text, none of which ends in half a character. */

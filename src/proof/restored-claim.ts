@@ -41,7 +41,7 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
   return { state: 'bad', text, look };
 }
 
-/** Of a restore by hand: `--from-schedule` takes the newest backup of that name, whoever has made it. A step has asked about such a backup. */
+/** Of a restore by hand: `--from-schedule` takes the newest backup of that Schedule, also one of another cluster. A step has asked about such a backup. */
 function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Finding | undefined {
   const backup = backupLabelOf(claim, pvs.get(claim.volumeName ?? ''), since);
   if (backup === undefined || isRestoredByStep(claim) || !neighbours.has(backup)) return undefined;

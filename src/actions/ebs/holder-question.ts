@@ -89,17 +89,11 @@ function whyOf({ all, gone }: Holders, of: string): string {
   const ids = all.map(idOf).join(', ');
   if (gone !== undefined)
     return `the manifests say that ${of} was on ${gone}, and no such disk is found. Its data may be on ${ids}`;
-  const [cluster] = clustersOfTagged(all, of);
-  if (cluster !== undefined)
-    return `only ${ids} may have data of ${of}. It has the tags of that claim, and of cluster ${cluster}`;
-  return all.length === 1
-    ? `only ${ids} may have data of ${of}, and it does not have the tags of that claim`
-    : `nothing tells which has the last data of ${of}: ${ids}`;
-}
-
-/** Where the only holder is a disk with the tags of the claim: the clusters that it names. A typo in `--lost-cluster` leads here. */
-function clustersOfTagged([only, ...more]: readonly Holder[], of: string): readonly string[] {
-  return only && more.length === 0 && 'disk' in only && ownerOf(only.disk) === of ? only.disk.clusters : [];
+  const [only, ...more] = all.map((one) => ('disk' in one ? one.disk : one.snapshot));
+  if (!only || more.length > 0) return `nothing tells which has the last data of ${of}: ${ids}`;
+  if (ownerOf(only) !== of) return `only ${ids} may have data of ${of}, and it does not have the tags of that claim`;
+  const cluster = only.clusters.length === 0 ? '' : `, and of cluster ${only.clusters.join(' and ')}`;
+  return `only ${ids} may have data of ${of}. It has the tags of that claim${cluster}`;
 }
 
 function newestFirst({ all }: Holders): Holder[] {

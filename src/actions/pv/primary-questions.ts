@@ -38,7 +38,7 @@ export function tooLate(
   const moved = own.filter((one) => one.own && ![undefined, one.own.pv.name].includes(one.live?.volumeName));
   const isAnew = moved.length > 0 && !own.some(isOnOwnVolume);
   const state = isAnew
-    ? `, and may be EMPTY: none of its claims is on its old volume, and ${moved.length} ${moved.length === 1 ? 'is on a NEW volume' : 'are on NEW volumes'}`
+    ? `, and may be EMPTY: none of its claims is on its old volume, and ${moved.length} ${moved.length === 1 ? 'is on another volume' : 'are on other volumes'}`
     : '';
   const [leave, note, remove] = [
     `if it runs with its data: leave it, its operator replaces members itself`,

@@ -266,7 +266,8 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       otherDriverText(found, seen.classes),
       autoModeText(found, situation),
       unplacedText(given.namespace, placesOf(options, found), seen.manifests, seen.survey.nodes),
-      unclearText(found, seen.survey, situation) ?? copiedTagsText(undumped(found)),
+      copiedTagsText(undumped(found)),
+      unclearText(found, seen.survey, situation),
     ),
     evidence,
   };

@@ -113,8 +113,8 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
       ...(other && { other }),
     };
   }
-  // one that is named is compared with those before it, as any other
-  // also with those that Velero has found: a standby may have taken over from their cluster, with empty disks
+  // A named backup is compared with those before it too.
+  // Found backups count: a standby may have taken over from their cluster, with empty disks
   const earlier = wanted.backup === undefined ? before.slice(1) : earlierThan(backup, all.filter(hasData), wanted);
   const gone = snapshotsGone(backup, earlier, wanted).map(({ found, ...told }) => ({
     guard: guardOf('snapshots-gone', backup.name, found, true),

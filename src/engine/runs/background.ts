@@ -16,7 +16,7 @@ const HOLDS_EVERY = 30_000;
 
 export interface Background {
   stop(): Promise<void>;
-  /** Removes the words to stop that the journal now has in its last line, `event`. Until then, a process that is killed must leave them to the next. */
+  /** Removes each pause and abort from the inbox that this process has followed. Call it once `event` is in the journal, so that a kill loses none. */
   settle(event: Ending['event']): Promise<void>;
 }
 

@@ -11,3 +11,15 @@ it.each([
   const claim = { namespace: 'shop', name: 'db' };
   expect(askWhichHolder([{ claim, all: [{ disk, by: 'snapshot' }] }])?.because).toContain(text);
 });
+
+it('a disk without the tag of a cluster, and a snapshot, may have the tags of the claim too', () => {
+  const claim = { namespace: 'shop', name: 'db' };
+  const noted = { madeFor: claim, clusters: [], tags: {}, state: 'available' };
+  const disk = { ...noted, id: 'vol-1', sizeGiB: 1, zone: 'a', createTime: '2026-01-01T00:00:00Z', attachments: [] };
+  const snapshot = { ...noted, id: 'snap-1', volumeId: 'vol-0', startTime: disk.createTime };
+  for (const one of [
+    { disk, by: 'snapshot' as const },
+    { snapshot, isKnown: false, by: 'gone disk' as const },
+  ])
+    expect(askWhichHolder([{ claim, all: [one] }])?.because).toMatch(/It has the tags of that claim$/);
+});

@@ -12,7 +12,7 @@ const cluster = {
 };
 
 it.each([
-  ['has begun on a new volume', true, /may be EMPTY.* 1 is on a NEW volume/, /^if it began empty/],
+  ['has begun on a new volume', true, /may be EMPTY.* 1 is on another volume/, /^if it began empty/],
   ['has no claim yet', false, /is there already\. Its/, /^if it runs with its data/],
 ])('a database that was applied before its old volume came back %s', async (_, hasBegun, because, first) => {
   const claim = claimObject({ name: 'orders-1', uid: 'new', volumeName: 'pv-new' });
