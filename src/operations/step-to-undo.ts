@@ -27,15 +27,17 @@ export function stepToUndo(
       (step) =>
         `${titleOfStep(state, step.id)}${partText(doneChanges(step), kinds)}: ${drctlCommand('undo', shortRun(run), step.id)}`,
     );
+  const report = `see what it has done: ${drctlCommand('report', shortRun(run))}`;
+  const isPartly = steps.some((step) => doneChanges(step).some((change) => hasWayBack(change, kinds)));
+  const none = isPartly
+    ? 'no step of this run can be undone as a whole. Those with a way back have also deleted something, or have effects that drctl cannot see'
+    : 'this run has done nothing that drctl can undo';
   if (name === undefined && commands.length === 0)
-    throw new DrctlError('WhichStep', 'user', 'this run has done nothing that drctl can undo', {
-      nextSteps: [`see what it has done: ${drctlCommand('report', shortRun(run))}`],
-    });
+    throw new DrctlError('WhichStep', 'user', none, { nextSteps: [report] });
   const what = name === undefined ? 'name the step to undo' : `the run has begun no step "${name}"`;
-  const which =
-    commands.length === 0 ? 'It has done nothing that drctl can undo' : 'These have changes with a way back';
-  throw new DrctlError(name === undefined ? 'WhichStep' : 'UnknownStep', 'user', `${what}. ${which}`, {
-    nextSteps: commands.toReversed(),
+  const which = commands.length === 0 ? `, and ${none}` : '. These have changes with a way back';
+  throw new DrctlError(name === undefined ? 'WhichStep' : 'UnknownStep', 'user', `${what}${which}`, {
+    nextSteps: commands.length === 0 ? [report] : commands.toReversed(),
   });
 }
 

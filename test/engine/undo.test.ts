@@ -151,6 +151,12 @@ describe('undo', () => {
     });
   });
 
+  it('does not say that nothing can be undone where a step with unseen effects has a way back', async () => {
+    const bench = new Bench(runbookOf({ p: { a: { with: { boxes: { a: 'on' }, risk: 'opaque' } } } }));
+    await bench.run();
+    await expect(undo(bench, 'q')).rejects.toThrow('no step of this run can be undone as a whole');
+  });
+
   it('in an unfinished run makes the step one that asks when the run is resumed', async () => {
     const bench = new Bench(runbookOf({ p: { a: {}, b: { gate: { confirm: true, at: 'before' } } } }));
     await bench.run({ script: answers({ 'b:confirm': 'nobody' }) });
