@@ -9,6 +9,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { isOfOnePod } from '../inventory/work-claims.ts';
 import { setFactsOf, type SetFacts } from '../inventory/workloads.ts';
 import type { Guard, Situation } from '../model/action.ts';
+import { RIGHTS_COMMAND } from '../model/errors.ts';
 import { counted } from '../model/counted.ts';
 import { digestOf } from '../model/digest.ts';
 import { HOLD_TAG, isHeldBy } from '../model/owner-tags.ts';
@@ -66,8 +67,7 @@ export function tooEarlyFor(name: string, waiting: readonly string[]): TooEarly 
 
 function adviceFor(waiting: readonly string[]): string[] {
   const seen = waiting.filter((one) => !one.startsWith(UNREAD));
-  const toRead =
-    'renew your credentials, give the target a region if it lacks one, or get the missing rights. Then resume. This prints the rights: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
+  const toRead = `renew your credentials, give the target a region if it lacks one, or get the missing rights. Then resume. This prints the rights: ${RIGHTS_COMMAND}`;
   // to start a workload is right only once no claim waits
   const toFinish = seen.some(isOfData)
     ? 'finish the recovery first, and start nothing by hand. Override only if nobody needs the old data. Only one run works at a time. So if the recovery is another run, pause this one and end it with drctl abort. See what is not on its volume: drctl volumes'

@@ -26,7 +26,7 @@ export interface RunState {
   /** What the last look at everything found, once all steps had ended; absent where the run brings nothing back. */
   readonly proof?: { readonly at: string; readonly findings: readonly Finding[] };
   readonly updatedAt: string;
-  /** When the run ended; an undo after that does not change it. */
+  /** When the run ended, by the clock of the API server, like the incident start. An undo after that does not change it. */
   readonly endedAt?: string;
   /** The line that says so came from an archive. */
   readonly endedElsewhere?: true;
@@ -150,7 +150,8 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
     case 'run.ended':
       return {
         ...withoutUndo(draft),
-        endedAt: (draft.undoing && draft.endedAt) ?? line.at,
+        endedAt:
+          (draft.undoing && draft.endedAt) ?? new Date(Date.parse(line.at) + (Number(event.ahead) || 0)).toISOString(),
         ...(line.seq <= draft.carriedTo && { endedElsewhere: true }),
         outcome: event.outcome,
         because: event.because,

@@ -62,3 +62,6 @@ export const EXIT_CODES = {
 } as const;
 
 export type ExitName = keyof typeof EXIT_CODES;
+
+/** Stands in advice whose author does not know the run. A plan puts the whole command in its place. */
+export const RIGHTS_COMMAND = 'drctl target rbac --runbook RUNBOOK --target TARGET --missing';

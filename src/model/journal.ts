@@ -56,7 +56,8 @@ export type JournalEvent =
       readonly manifestsAt?: string;
     }
   | { readonly type: 'run.paused'; readonly because: string; readonly waitingFor: readonly string[] }
-  | { readonly type: 'run.ended'; readonly outcome: Outcome; readonly because: string }
+  /** `ahead`: milliseconds that the API server's clock was ahead of the machine that wrote this line. Absent where they agreed. */
+  | { readonly type: 'run.ended'; readonly outcome: Outcome; readonly because: string; readonly ahead?: number }
   /** The last look at what the run was to bring back, the worst first. */
   | { readonly type: 'run.proved'; readonly findings: readonly Finding[] }
   | { readonly type: 'question.asked'; readonly question: Question }

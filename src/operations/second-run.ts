@@ -46,7 +46,7 @@ export function laterStartText({ opened, endedAt = '' }: RunState, impactAt = ''
 /** Whether nothing is missing, but a new run would still stop workloads first. */
 async function onlyDisturbs(earlier: RunState, session: Session, tools: Toolbox): Promise<boolean> {
   const last = lastRunOf(earlier, session);
-  // the end is by the clock of a machine, which may be behind that of the cluster
+  // older journals have the end by the clock of a machine, which may be behind that of the cluster
   const isSameStart = Date.parse(session.impactAt ?? '') === Date.parse(earlier.opened?.impactAt ?? '');
   const isNewIncident = !isSameStart && Date.parse(session.impactAt ?? '') > Date.parse(earlier.endedAt ?? '');
   if (!last || isNewIncident) return false;

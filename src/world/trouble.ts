@@ -1,4 +1,4 @@
-import { DrctlError } from '../model/errors.ts';
+import { DrctlError, RIGHTS_COMMAND } from '../model/errors.ts';
 import type { SendError, SendFailure } from '../ports/door.ts';
 import { CANNOT_SEE } from '../ports/read-world.ts';
 
@@ -66,9 +66,7 @@ function nextStepsOf({ trouble, reason }: Failure): readonly string[] {
 
 const NEXT_STEPS: Readonly<Record<Trouble, readonly string[]>> = {
   unauthorized: ['log in again; the credentials are read anew at the next attempt'],
-  forbidden: [
-    'ask for the permission: `drctl target rbac --runbook RUNBOOK --target TARGET --missing` prints what a runbook still needs',
-  ],
+  forbidden: [`ask for the permission. This prints what a runbook still needs: ${RIGHTS_COMMAND}`],
   throttled: ['wait: the server asks for fewer requests'],
   unreachable: ['check the network, the proxy and the address in the kubeconfig or the target'],
   server: ['look at the health of the server; nothing was assumed about what it did not answer'],

@@ -7,6 +7,7 @@ import type { PvFacts } from '../../inventory/persistent-volume.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { claimsOfContents, contentsOf } from '../../inventory/volume-snapshots.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { RIGHTS_COMMAND } from '../../model/errors.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
@@ -80,7 +81,7 @@ export function blockedByUnread(
     effect: 'blocked',
     because: `you may not list VolumeSnapshots and their contents, and one of them may have the newest data of ${namespace}/${first}${more}`,
     next: [
-      'ask an administrator for the right to list volumesnapshots and volumesnapshotcontents: drctl target rbac --runbook RUNBOOK --target TARGET --missing prints it',
+      `ask an administrator for the right to list volumesnapshots and volumesnapshotcontents. This prints it: ${RIGHTS_COMMAND}`,
       `if nobody took VolumeSnapshots in ${namespace}: override it`,
     ],
     guards: [guard],

@@ -1,5 +1,6 @@
 import { ifSeen } from '../../inventory/unless-forbidden.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { RIGHTS_COMMAND } from '../../model/errors.ts';
 import { digestOf } from '../../model/digest.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import type { KubeReader } from '../../ports/read-world.ts';
@@ -48,9 +49,7 @@ export function blockedByFrozen(frozen: readonly string[], situation: Situation)
     effect: 'blocked',
     because: `Flux deploys ${first}${more.length === 0 ? '' : ` (and ${more.length} more)`}. If Flux is resumed, it can end that freeze`,
     next: first.endsWith(UNLISTED)
-      ? [
-          'renew your credentials, or get the missing rights. Then resume. This prints the rights: drctl target rbac --runbook RUNBOOK --target TARGET --missing',
-        ]
+      ? [`renew your credentials, or get the missing rights. Then resume. This prints the rights: ${RIGHTS_COMMAND}`]
       : [
           'if that freeze is for another cluster, resume this run after its protection has ended',
           'if it is for another namespace of this cluster, end this run with drctl abort. Once that namespace is recovered, run end-protection for it, and then for this one',

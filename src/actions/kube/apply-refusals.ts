@@ -1,5 +1,6 @@
 import { numberAt } from '../../inventory/fields.ts';
 import type { Guard, Planned, Situation } from '../../model/action.ts';
+import { RIGHTS_COMMAND } from '../../model/errors.ts';
 import { alongsideFlags } from '../../model/alongside.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -93,7 +94,7 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | strin
   if (object.kind === 'StatefulSet' && IMMUTABLE.test(dryRun.refused))
     return `correct the file; or, if it is right, first run protect-data, since Argo CD may DELETE claims that have no set. Then let the set be made anew while its pods run on: ${commandLine(['kubectl', '-n', namespace, 'delete', 'statefulset', name, '--cascade=orphan'])}`;
   if (dryRun.status === 403 && / cannot \w+ resource /.test(dryRun.refused))
-    return 'ask for the rights that this prints: drctl target rbac --runbook RUNBOOK --target TARGET --missing';
+    return `ask for the rights that this prints: ${RIGHTS_COMMAND}`;
   if (dryRun.status === 403 && dryRun.refused.includes('attempting to grant RBAC permissions'))
     return `the file may be right: Kubernetes lets you grant only rights that you have. Ask an administrator to apply this ${object.kind}, or to give you those rights. Then resume`;
   if (object.kind === 'StorageClass' && /updates to \w+ are forbidden|field is immutable/.test(dryRun.refused))

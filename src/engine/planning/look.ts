@@ -1,6 +1,6 @@
 import type { Action, Override, Planned, Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
-import { isDrctlError, messageOf, DrctlError } from '../../model/errors.ts';
+import { isDrctlError, messageOf, DrctlError, RIGHTS_COMMAND } from '../../model/errors.ts';
 import type { Json } from '../../model/json.ts';
 import type { PlannedStep } from '../../model/plan.ts';
 import { type Contexts, FINAL_COMMANDS, inPlace } from '../../model/in-context.ts';
@@ -26,6 +26,8 @@ export interface PlanContext extends Told {
   /** By which kubectl reaches the cluster, and that of Argo CD. */
   readonly contexts?: Contexts;
   readonly runbook?: string;
+  /** `drctl target rbac` with the runbook, the target and the parameters of this run. */
+  readonly rightsCommand?: string;
   /** The target's, where it names any. */
   readonly namespaces?: readonly string[];
   readonly cluster?: OwnCluster;
@@ -229,7 +231,8 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
 
 /** An action knows neither its step nor how the target is called on the command line, and a person may paste it where another context is current. */
 export function asTyped(next: string, { at }: Step, id: string, out: PlanContext): string {
-  return inPlace(withVolumesFlags(next.replace(' STEP ', ` ${quoted(id)} `), out), at, out.contexts);
+  const text = inPlace(withVolumesFlags(next.replace(' STEP ', ` ${quoted(id)} `), out), at, out.contexts);
+  return text.replace(RIGHTS_COMMAND, (found) => out.rightsCommand ?? found);
 }
 
 /** What an action establishes that keeps data from harm, or harm from data. */

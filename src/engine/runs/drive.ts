@@ -2,6 +2,7 @@ import type { Change } from '../../model/change.ts';
 import type { Action } from '../../model/action.ts';
 import { DrctlError } from '../../model/errors.ts';
 import { contextsOf } from '../../model/in-context.ts';
+import type { JournalEvent } from '../../model/journal.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Runbook } from '../../model/runbook.ts';
 import { ownClusterOf, type Target } from '../../model/target.ts';
@@ -42,6 +43,7 @@ import { withUnprotected } from './unprotected.ts';
 import { type Told, toldOf } from '../../model/told.ts';
 import { handOverCluster } from '../cluster/hand-over.ts';
 import { includedNamespaces, namedNamespaces } from '../planning/named-namespaces.ts';
+import { rightsCommandOf } from '../planning/rights-command.ts';
 import { HeldUp } from '../steps/held-up.ts';
 
 /** Everything that one drive of a run is given from outside. */
@@ -197,6 +199,7 @@ export function planContextOf(
     contexts: contextsOf(request.target),
     ...(runbook && {
       runbook: runbook.name,
+      rightsCommand: rightsCommandOf({ ...request, runbook, parameters }),
       named: namedNamespaces(runbook, env, catalogue, expressions),
       included: includedNamespaces(runbook, env, catalogue, expressions),
     }),
@@ -267,7 +270,7 @@ async function endRun(
     // First the Lease: a run that was killed between the two is unfinished, and takes it again when it is resumed.
     if (ending.event.type === 'run.ended') await context.lease.release();
     // When even this cannot be written, what went wrong first is what the person needs to hear.
-    const written = await recorder.record(ending.event).then(
+    const written = await recorder.record(withServerClock(ending.event, context.planning.world)).then(
       () => true,
       () => false,
     );
@@ -292,6 +295,12 @@ async function endRun(
     waitingFor: context.drain.waitingFor,
     state: recorder.state,
   };
+}
+
+/** The end is compared with the incident start, which is by the clock of the API server. */
+function withServerClock(event: JournalEvent, world: ReadWorld): JournalEvent {
+  const ahead = world.serverTime?.().ahead ?? 0;
+  return event.type === 'run.ended' && ahead !== 0 ? { ...event, ahead } : event;
 }
 
 /** Why a run pauses at its `--until`. A resume looks for it in the journal. */

@@ -1,14 +1,13 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Digest } from '../../model/digest.ts';
 import { DrctlError } from '../../model/errors.ts';
 import { contextsOf } from '../../model/in-context.ts';
 import type { RunOpened } from '../../model/journal.ts';
 import { stepsOf, type Plan } from '../../model/plan.ts';
-import { commandLine } from '../../model/quote.ts';
 import type { Identity } from '../../model/target.ts';
 import { hasEnded, type RunState } from '../../journal/fold.ts';
 import type { Recovered } from '../../ports/prover.ts';
 import type { Driver } from '../../ports/run-store.ts';
+import { rightsCommandOf } from '../planning/rights-command.ts';
 import { approvePlan, isEmpty, knownServers } from './approve-plan.ts';
 import { claimCluster } from '../cluster/claim.ts';
 import type { RunContext } from '../steps/run-context.ts';
@@ -225,17 +224,13 @@ function cannotBegin({ blocked }: Lacking): DrctlError {
   });
 }
 
-function notPermitted(plan: Plan, { runbook, parameters }: OpenRequest): DrctlError {
-  const given = Object.entries(parameters)
-    .filter(([name, value]) => !isDeepStrictEqual(value, runbook.parameters[name]?.default))
-    .flatMap(([name, value]) => ['--param', `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`]);
-  const flags = ['--runbook', runbook.name, '--target', plan.target.name, '--missing', ...given];
+function notPermitted(plan: Plan, request: OpenRequest): DrctlError {
   const list = plan.missing.map((one) => `${one.permission} (${one.step}): ${one.reason}`);
   return new DrctlError('NotPermitted', 'target', `drctl cannot do what the plan needs: ${list.join('; ')}`, {
     exit: 'refused',
     nextSteps: [
       'install what the cluster lacks, and ask for the rights that you lack',
-      `print these rights as roles. For a runbook of your own, put its file in place of its name: ${commandLine(['drctl', 'target', 'rbac', ...flags])}`,
+      `print these rights as roles: ${rightsCommandOf(request)}`,
     ],
   });
 }
