@@ -63,6 +63,8 @@ export interface ApplySeen {
   readonly finished: readonly string[];
   /** Restores of Velero that were never carried out. They are left out, unless `only` names them. */
   readonly restores: readonly string[];
+  /** The same for Backups of Velero. */
+  readonly backups: readonly string[];
   readonly wanted: readonly Wanted[];
   readonly namespaces: Readonly<Record<string, NamespaceState>>;
   /** What the directory itself brings, whether or not it was looked at this time. */
@@ -97,9 +99,9 @@ export async function observeApply(
   const own = read.filter(({ object }) => !isMadeByOwner(object) && !isRecordOfCluster(object));
   const due = own.filter(({ object }) => !runsLater(object) && !fillsNewVolume(object) && !isFinished(object));
   // a word for many kinds, such as CustomResource, does not ask for one
-  const asked = (given.only ?? []).filter((one) => /^Restore\b/.test(one));
-  const restores = due.filter(({ object }) => isVeleroRestore(object) && !isNamed(object, asked));
-  const manifests = due.filter((one) => !restores.includes(one));
+  const asked = (given.only ?? []).filter((one) => /^(?:Restore|Backup)\b/.test(one));
+  const orders = due.filter(({ object }) => isOrderToVelero(object) && !isNamed(object, asked));
+  const manifests = due.filter((one) => !orders.includes(one));
   const limit = pLimit(8);
   // as with kubectl -n: pv/rebind and the last look read the same manifests in this way
   const place = given.namespace ?? situation.about;
@@ -134,7 +136,8 @@ export async function observeApply(
     hooks: namesOf(own.filter(({ object }) => runsLater(object))),
     installers: namesOf(own.filter(({ object }) => fillsNewVolume(object))),
     finished: namesOf(own.filter(({ object }) => !runsLater(object) && isFinished(object))),
-    restores: namesOf(restores),
+    restores: namesOf(orders.filter(({ object }) => object.kind === 'Restore')),
+    backups: namesOf(orders.filter(({ object }) => object.kind === 'Backup')),
     wanted,
     namespaces,
     makes: makesOf(placed),
@@ -172,9 +175,12 @@ async function homelessIn(
   return (await Promise.all(missing)).flat()[0];
 }
 
-/** Teams keep one in Git to fill a new cluster. It would write an old backup over the data, without the checks of `velero/restore`. */
-function isVeleroRestore({ apiVersion, kind }: KubeObject): boolean {
-  return kind === 'Restore' && groupOf(apiVersion) === 'velero.io';
+/**
+ * Teams keep a Restore in Git to fill a new cluster. It would write an old backup over the data, without the checks of `velero/restore`.
+ * A new Backup takes the name of the old one in the bucket, and Velero then does not list that one.
+ */
+function isOrderToVelero({ apiVersion, kind }: KubeObject): boolean {
+  return ['Restore', 'Backup'].includes(kind) && groupOf(apiVersion) === 'velero.io';
 }
 
 function placesOf(objects: readonly KubeObject[]): string[] {

@@ -111,7 +111,7 @@ function classNext({ object, file }: Wanted): { readonly next?: readonly string[
 
 /** What was left out of the manifests, and which operator nobody has tried. */
 function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
-  const { finished, installers, restores, wanted, unmet } = seen;
+  const { finished, installers, restores, backups, wanted, unmet } = seen;
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
     ...(open.length > 0 ? terminatingTexts(seen) : []),
@@ -127,6 +127,9 @@ function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: str
       : undefined,
     installers.length > 0
       ? `drctl does not start ${installers.join(', ')}: a hook for the first install may write over the claim that it mounts. If you need it, apply it yourself`
+      : undefined,
+    backups.length > 0
+      ? `drctl does not make ${backups.join(', ')} of the manifests: a new backup could hide an old one of the same name. To take a backup, use a step with velero/backup`
       : undefined,
     restores.length > 0
       ? `drctl does not make ${restores.join(', ')} of the manifests: Velero could write an old backup over the data. To restore from a backup, use a step with velero/restore`

@@ -155,6 +155,14 @@ it('leaves a Restore of Velero out, and says so: it would write an old backup ov
   });
 });
 
+it('leaves a Backup of Velero out, and says so: it could hide the old backup of that name', async () => {
+  const backup = 'apiVersion: velero.io/v1\nkind: Backup\nmetadata: {name: before-upgrade}\nspec: {}\n';
+  expect(await plan(`${CLUSTER}---\n${backup}`, [])).toMatchObject({
+    items: [{ key: 'Cluster/shop/orders' }],
+    mind: expect.stringContaining('does not make Backup/before-upgrade') as string,
+  });
+});
+
 it('makes no database over a volume that a person has written, unless a claim is on it', async () => {
   const naming = CLUSTER.replace('instances: 3', 'storage: {pvcTemplate: {volumeName: by-hand}}');
   const free = pvObject({ name: 'by-hand', claim: undefined, phase: 'Available' });
