@@ -8,8 +8,14 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
  */
 const FEW = ['--heap-growing-percent=50', '--semi-space-growth-factor=1'];
 
-/** With thousands of objects alive, the heap grows in smaller steps. V8's saver would gain only a few megabytes more. */
-const MANY = ['--heap-growing-percent=10'];
+/**
+ * The optimising compiler works in threads of its own, and the C library keeps for each thread the most that it ever took. The HTTP parser of
+ * undici is WebAssembly, and to optimise that takes 27 MB at once.
+ */
+const PARSER = ['--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
+
+/** With thousands of objects alive, the heap grows in smaller steps, and the compiler works on smaller pieces. */
+const MANY = ['--heap-growing-percent=10', '--no-turbo-inlining'];
 
 /** Alive, in bytes: that of some seven thousand volumes with their Changes (docs/bench.md). */
 const MUCH = 62e6;
@@ -17,7 +23,7 @@ const MUCH = 62e6;
 /** V8 of Node 24 knows all these flags. Another might complain on stderr of one that it does not, and keeps its own ways. */
 export function spareMemory(v8: string = process.versions.v8): boolean {
   if (!v8.startsWith('13.')) return false;
-  FEW.forEach(setFlagsFromString);
+  [...FEW, ...PARSER].forEach(setFlagsFromString);
   const observer = new PerformanceObserver((list) => {
     if (!list.getEntries().some(isWhole) || getHeapStatistics().used_heap_size < MUCH) return;
     observer.disconnect();

@@ -1,4 +1,3 @@
-import pLimit from 'p-limit';
 import { lostChanges } from '../../journal/fold.ts';
 import { changeDigestOf, type Change, type Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
@@ -95,11 +94,14 @@ async function tellOfWait(step: string, begun: AbortSignal, { clock, host, turns
 async function performBatch(step: string, items: readonly Item[], ex: Executor): Promise<Performed> {
   const held = await heldBackIn(items, ex).catch(unlessBlind);
   if (held instanceof Error) return { done: [], moved: [], trouble: held, unknown: [] };
-  const limit = pLimit(AT_ONCE);
   const begun = begunBefore(step, ex.recorder);
   const sum: Sum = { done: [], moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, ...held };
-  const chains = items.filter((item) => item.ready > 0).map((item) => limit(() => performChain(step, item, ex, sum)));
-  const settled = await Promise.allSettled(chains);
+  // the workers share one iterator: a queue of promises would take a kilobyte for each item that waits
+  const waiting = items.filter((item) => item.ready > 0).values();
+  const work = async (): Promise<void> => {
+    for (const item of waiting) await performChain(step, item, ex, sum);
+  };
+  const settled = await Promise.allSettled(Array.from({ length: AT_ONCE }, work));
   const failed = settled.find((one) => one.status === 'rejected');
   if (failed) throw failed.reason;
   return {
