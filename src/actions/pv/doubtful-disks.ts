@@ -1,3 +1,4 @@
+import { selects } from '../../inventory/label-selector.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import { memberEndOf } from '../../inventory/member-names.ts';
@@ -22,6 +23,7 @@ export function doubtsAbout(
   return [
     chosenNewText(matches, situation),
     ofOtherClaimText(matches),
+    againstSelectorText(matches),
     firstOf(
       matches.flatMap(({ claim: { namespace, name, from } }) =>
         from === undefined ? [] : `claim ${namespace}/${name} gets the volume of claim ${from}`,
@@ -51,6 +53,20 @@ function ofOtherClaimText(matches: Matches): string | undefined {
       return isOther ? `--choose gives ${claim.name} the disk ${id ?? ''}, ${how} claim ${other}` : [];
     });
   return firstOf(texts);
+}
+
+/** Kubernetes binds a volume that is reserved for a claim whatever the selector of that claim says. */
+function againstSelectorText(matches: Matches): string | undefined {
+  return firstOf(
+    matches.flatMap(({ claim, own }) => {
+      const selector = claim.origin?.['selector'];
+      const labels = own?.pv.labels;
+      // a volume that drctl has made from a disk has no labels
+      return claim.chosen !== undefined && selector !== undefined && labels && !selects(selector, labels)
+        ? `--choose gives ${claim.name} the volume ${own.pv.name}, whose labels do NOT fit the selector of that claim`
+        : [];
+    }),
+  );
 }
 
 /** A disk stays when the choice of its snapshot is taken back. */

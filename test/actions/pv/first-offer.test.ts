@@ -35,6 +35,19 @@ it.each([
 });
 
 it.each([
+  ['nfs-1', true],
+  ['nfs-2', false],
+])('a claim that selects films is given %s by choice: warned %s', async (chosen, isWarned) => {
+  const spec = { selector: { matchLabels: { use: 'films' } } };
+  const text = JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'media' }, spec });
+  const objects = [namespaceObject(), nodeObject(), share('nfs-1', 'music'), share('nfs-2', 'films')];
+  const input = { namespace: 'shop', manifests: '/m', choose: { media: chosen } };
+  const planned = await planIn(pvRebind, input, { objects, files: [{ path: '/m/a.yaml', text }] });
+  expect(planned.effect).toBe('changes');
+  expect(JSON.stringify(planned).includes('do NOT fit the selector')).toBe(isWarned);
+});
+
+it.each([
   ['mysql', true],
   ['redis', true],
   ['mysql', false],
