@@ -174,7 +174,7 @@ function untold(error: unknown): undefined {
 }
 
 function notConfigured(target: string): never {
-  throw new DrctlError('NotConfigured', 'user', `target "${target}" names no endpoint "aws"`, {
+  throw new DrctlError('NotConfigured', 'user', `target ${target} has no AWS region, so drctl cannot reach EC2`, {
     nextSteps: [
       `give it a region: repeat its "drctl target add ${target}" with --region REGION. Without disks in AWS, start namespace-deleted or cluster-lost with --param ebs=false`,
       'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',

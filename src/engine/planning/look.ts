@@ -59,6 +59,8 @@ export interface Look {
   readonly seen?: unknown;
   /** A read failed: not the action's verdict, and worth another try. */
   readonly cannotSee?: DrctlError;
+  /** It needs the cloud, and the target names none. */
+  readonly lacksCloud?: true;
 }
 
 /** Observe and plan: the only way anything is known of a step, at first, while waiting and on resume. */
@@ -109,7 +111,8 @@ export async function lookAt(
         found: refusalOf(error, out),
         cannotSee: error,
       };
-    return { instance, input: rendered.value, found: refusalOf(error, out) };
+    const lacks = error.code === 'NotConfigured' && { lacksCloud: true as const };
+    return { instance, input: rendered.value, found: refusalOf(error, out), ...lacks };
   }
 }
 

@@ -119,8 +119,8 @@ async function finish(seen: Assembled, request: PlanRequest, out: PlanContext): 
   const found = { ...seen, phases: await phasesWithConsequences(meant, out) };
   const scopes = (step: PlannedStep): readonly Scope[] => {
     const look = found.looks.get(step.id);
-    // no earlier step gives a right in the cloud, so this one stays blocked
-    if (isForbiddenInCloud(look?.cannotSee)) return [];
+    // no earlier step gives the target a cloud, or a right there, so this one stays blocked
+    if (look?.lacksCloud || isForbiddenInCloud(look?.cannotSee)) return [];
     // What a step does whose input is not known yet may concern anything.
     return look && (look.input !== undefined || step.effect !== 'unknown') ? touchesOf(look, out) : ANYTHING;
   };
