@@ -26,15 +26,16 @@ export interface QuestionLook extends Look {
 /** The prompt, an error below it, and a line that stays free. */
 const BELOW = 3;
 
+/** Lines. A longer question is shown once: twice, it looks like two findings. */
+const REPEATED = 4;
+
 /** A question on one screen: what is asked, what to compare, and what each answer does. */
 export function questionPage(question: Question, look: QuestionLook): string[] {
   const { width, rows } = look;
   const { card } = question;
   const asked = wrapped(sentence(question.text), width).map(paintOf(look.colour).bold);
-  const above = [
-    ...headline(headOf(question, look), `${look.label}  ${minuteText(look.now, look.now)}`, look),
-    ...asked,
-  ];
+  const head = headline(headOf(question, look), `${look.label}  ${minuteText(look.now, look.now)}`, look);
+  const above = [...head, ...asked];
   const note = section('NOTE', card?.mind === undefined ? [] : [capitalised(card.mind)], width);
   const [first] = card?.evidence ?? [];
   const whole = first ? evidenceLines(first, width) : [];
@@ -46,7 +47,7 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
   const answers = [...own, ...(ways.find(fits) ?? (whole.length > 0 ? [] : (ways.at(-1) ?? [])))];
   const room = rows - above.length - answers.length - BELOW;
   // nothing of what a yes does may be cut, and on a full screen only the end is seen
-  if (room < -1) return [...above, ...answers, ...asked];
+  if (room < -1) return [...(asked.length > REPEATED ? head : above), ...answers, ...asked];
   // the title and the head of a table say nothing without a row: then it is left to `?`
   const table = first && evidenceLines(first, width, '', 1).length < room ? cutTo(whole, room - 1) : [];
   const found =
