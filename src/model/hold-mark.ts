@@ -1,4 +1,5 @@
 import type { Change } from './change.ts';
+import { digestOf, shortDigest } from './digest.ts';
 import { isJsonObject, type Json, type JsonObject } from './json.ts';
 
 /**
@@ -62,7 +63,9 @@ export interface HoldMark {
  */
 export function holdKeyOf(kubeSystemUid: string, part?: string): string {
   const key = `${PREFIX}${kubeSystemUid.slice(0, 8)}`;
-  return part === undefined ? key : `${key}.${part.slice(-50)}`;
+  if (part === undefined) return key;
+  // a name after the slash has at most 63 characters, and two namespaces may differ only in what is cut off
+  return `${key}.${part.length <= 50 ? part : `${shortDigest(digestOf(part)).slice(0, 8)}.${part.slice(-45)}`}`;
 }
 
 /** Whether an annotation is part of a hold that only drctl can end: a mark, or what was taken away. */
