@@ -9,7 +9,17 @@ import type { KubeWrite } from '../ports/read-world.ts';
 import { allowed } from './allowed.ts';
 import { BODIES, bodyOf } from './bodies.ts';
 import { fieldDiff, hasHole, leavesOf, showsFields, valueAt } from './fields.ts';
-import { guardSame, kubeNameOf, kubePermission, kubectlTarget, readLive, sending, stop } from './kube-target.ts';
+import {
+  guardSame,
+  keptOf,
+  kubeEndpointOf,
+  kubeNameOf,
+  kubePermission,
+  kubectlTarget,
+  readLive,
+  stop,
+} from './kube-target.ts';
+import { judgeAnswer } from './stored.ts';
 import { fieldTraces } from './switches.ts';
 
 const body = BODIES['kube/patch'];
@@ -63,7 +73,10 @@ export const kubePatch: ChangeKind = {
   },
   guardedByServer: testsItself,
   write,
-  perform: (change, outlet, version) => sending((one) => write(one, version))(change, outlet),
+  async perform(change, outlet, version) {
+    const answer = await outlet.kube(kubeEndpointOf(change), write(change, version));
+    return { ...keptOf(answer), ...judgeAnswer(change, answer) };
+  },
   async probe(change, world): Promise<Probe> {
     const live = await readLive(change, world);
     const { uid } = change.object;

@@ -78,7 +78,7 @@ export function sending(write: (change: Change) => KubeWrite): ChangeKind['perfo
 }
 
 /** What a journal keeps of an answer: which object it was, never its contents (a Secret is an object too). */
-function keptOf(object: KubeObject): JsonObject {
+export function keptOf(object: KubeObject): JsonObject {
   const { uid, resourceVersion, name } = object.metadata;
   return {
     name: name ?? '',

@@ -2,7 +2,7 @@ import { isJsonObject, type Json } from '../model/json.ts';
 import { knownKind, type KubeKind } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
 import type { Target } from '../model/target.ts';
-import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
+import { CONTROLLER_KINDS, MUTATOR_KINDS } from '../inventory/controller-kinds.ts';
 import { textAt } from '../inventory/fields.ts';
 import { FILE_BACKUP_KINDS } from '../inventory/file-backups.ts';
 import { FILE_RESTORE_KINDS } from '../inventory/file-restores.ts';
@@ -43,13 +43,13 @@ export async function findKinds(
   return { kinds, unknown: open.filter((_, index) => served[index] === undefined).map(([key]) => key) };
 }
 
-/** The kinds of deployers, backups and snapshots that this cluster has; all of them where no cluster has answered. */
+/** The kinds of deployers, backups, snapshots and mutating admission that this cluster has; all of them where no cluster has answered. */
 export async function controllerKindsOn(
   target: string | undefined,
   tools: Pick<Toolbox, 'targets' | 'openWorld'>,
 ): Promise<string[]> {
-  const asked = [...CONTROLLER_KINDS, ...FILE_BACKUP_KINDS, ...FILE_RESTORE_KINDS].flatMap(({ versions, kind }) =>
-    versions.map((apiVersion) => ({ apiVersion, kind })),
+  const asked = [...CONTROLLER_KINDS, ...MUTATOR_KINDS, ...FILE_BACKUP_KINDS, ...FILE_RESTORE_KINDS].flatMap(
+    ({ versions, kind }) => versions.map((apiVersion) => ({ apiVersion, kind })),
   );
   const served = await servedKinds(asked, target, tools);
   return asked.flatMap(({ kind }, index) => (served === undefined || served[index] ? kind : []));

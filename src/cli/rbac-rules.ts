@@ -4,7 +4,7 @@ import type { Json } from '../model/json.ts';
 import { knownKind, resourceOf, type KubeKind } from '../model/kube-kinds.ts';
 import { groupOf } from '../model/object-ref.ts';
 import { LEASE } from '../engine/cluster/lease.ts';
-import { CONTROLLER_KINDS } from '../inventory/controller-kinds.ts';
+import { CONTROLLER_KINDS, MUTATOR_KINDS } from '../inventory/controller-kinds.ts';
 import { FILE_BACKUP_KINDS } from '../inventory/file-backups.ts';
 import { FILE_RESTORE_KINDS } from '../inventory/file-restores.ts';
 
@@ -37,7 +37,8 @@ function lookedAt(scopes: readonly Scope[], kinds: Kinds, served: readonly strin
   );
   // the last look reads these, and so does a step that lets a deployer go on
   const copies = [...FILE_BACKUP_KINDS, ...FILE_RESTORE_KINDS].filter(({ kind }) => writes && served.includes(kind));
-  return { ...ALWAYS, kinds: [...looked, ...copies].map(({ kind }) => kind) };
+  const mutators = MUTATOR_KINDS.filter(({ kind }) => served.includes(kind));
+  return { ...ALWAYS, kinds: [...looked, ...copies, ...mutators].map(({ kind }) => kind) };
 }
 
 /** By kind, from manifests, definitions and a cluster; a name may be one of several groups. It goes before what drctl knows itself. */
@@ -88,7 +89,7 @@ export interface Needs {
   readonly kinds: Kinds;
   /** Namespaces that the runbook itself makes again. */
   readonly remade: ReadonlySet<string>;
-  /** Those of `CONTROLLER_KINDS` and of Velero's file copies that the cluster has; all where no cluster was asked. */
+  /** Those of `CONTROLLER_KINDS`, of `MUTATOR_KINDS` and of Velero's file copies that the cluster has; all where no cluster was asked. */
   readonly served: readonly string[];
   readonly unknown: readonly string[];
 }

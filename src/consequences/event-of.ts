@@ -74,10 +74,15 @@ function patched(was: Thing, writes: readonly FieldWrite[] = []): ObjectEvent {
 }
 
 function written(was: Thing, writes: readonly FieldWrite[] | undefined): Thing {
+  return { ...was, object: afterWrites(was.object, writes) };
+}
+
+/** A copy of the object with these fields written. */
+export function afterWrites(was: KubeObject, writes: readonly FieldWrite[] | undefined): KubeObject {
   // what cannot be told is refused before anybody asks for its consequences (changes/allowed.ts)
-  const object = { ...was.object } as unknown as Tree;
+  const object = { ...was } as unknown as Tree;
   for (const write of writes ?? []) put(object, write);
-  return { ...was, object: object as unknown as KubeObject };
+  return object as unknown as KubeObject;
 }
 
 type Tree = { [key: string]: Tree | Json };

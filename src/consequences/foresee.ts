@@ -4,6 +4,7 @@ import type { Change, Consequence } from '../model/change.ts';
 import { labelOf } from '../model/object-ref.ts';
 import type { Foreseen, Foresight } from '../ports/foresight.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { admittedAmong, throughAdmission } from './admission.ts';
 import { awakenedBy, idlePrograms } from './awakened.ts';
 import { doubtsWhereClosed } from './closed-namespaces.ts';
 import { ClusterView } from './cluster-view.ts';
@@ -19,8 +20,23 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
 /**
  * Plays the Changes through a view of the cluster, one after the other, each in the world that those before it leave: a
  * volume that an earlier one keeps is kept. One that would lose data is never sent, so those after it do not build on it.
+ * A patch is judged as the API server would store it.
  */
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
+  const judge = byRules(rules);
+  return async (changes, world, options = {}) => {
+    const admitted = await admittedAmong(changes, world, options.isAtOnce === true);
+    if (admitted.size === 0) return judge(changes, world, options);
+    const stored = changes.map((change) => admitted.get(change)?.change ?? change);
+    const found = await judge(stored, world, options);
+    return changes.map((change, at) => {
+      const one = admitted.get(change);
+      return one ? throughAdmission(one, found[at] ?? []) : (found[at] ?? []);
+    });
+  };
+}
+
+function byRules(rules: readonly ConsequenceRule[]): Foresight {
   return async (changes, world, { cluster, isAtOnce = false } = {}) => {
     const idle = await idlePrograms(changes, world);
     const concerned = changes.filter((change) => idle.length > 0 || rules.some((rule) => rule.concerns(change)));

@@ -32,3 +32,12 @@ export const CONTROLLER_KINDS: readonly KindRead[] = [
     kind,
   })),
 ];
+
+/** What may change a write before the API server stores it. */
+export const MUTATOR_KINDS: readonly KindRead[] = [
+  { versions: ['admissionregistration.k8s.io/v1'], kind: 'MutatingWebhookConfiguration' },
+  {
+    versions: ['v1', 'v1beta1', 'v1alpha1'].map((one) => `admissionregistration.k8s.io/${one}`),
+    kind: 'MutatingAdmissionPolicy',
+  },
+];

@@ -172,7 +172,7 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const because =
     state === 'suspended'
       ? `are suspended${others}`
-      : `are as drctl found them${leftHeld(deployers.map(heldOf), situation)}`;
+      : `have no mark of this protection${leftHeld(deployers.map(heldOf), situation)}`;
   const held = deployers.map(heldOf);
   const left =
     state === 'suspended'

@@ -220,7 +220,9 @@ function plan(
       guards,
     };
   const because =
-    given.state === 'read-only' ? 'are read-only' : `are as drctl found them${leftHeld(chosen.map(heldOf), situation)}`;
+    given.state === 'read-only'
+      ? 'are read-only'
+      : `have no mark of this protection${leftHeld(chosen.map(heldOf), situation)}`;
   const held = chosen.map(heldOf);
   const left =
     given.state === 'read-only' ? mindOf(heldAgain(held), tools) : mindOf(stillOff(held, situation).mind, down);

@@ -128,7 +128,9 @@ function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): 
     return { effect: 'changes', items: wanted, ...found };
   }
   const because =
-    given.state === 'paused' ? 'are paused' : `are as drctl found them${leftHeld(chosen.map(heldOf), situation)}`;
+    given.state === 'paused'
+      ? 'are paused'
+      : `have no mark of this protection${leftHeld(chosen.map(heldOf), situation)}`;
   const left =
     given.state === 'paused' ? mindOf(heldAgain(chosen.map(heldOf))) : stillOff(chosen.map(heldOf), situation);
   const of = given.namespace === '' ? '' : ` of ${given.namespace}`;

@@ -1,0 +1,62 @@
+import { MUTATOR_KINDS } from '../inventory/controller-kinds.ts';
+import { listAt } from '../inventory/fields.ts';
+import { unlessForbidden } from '../inventory/unless-forbidden.ts';
+import type { Change } from '../model/change.ts';
+import { groupOf } from '../model/object-ref.ts';
+import type { KubeObject, KubeReader, ReadWorld } from '../ports/read-world.ts';
+
+interface Mutator {
+  /** `MutatingWebhookConfiguration kyverno`. */
+  readonly name: string;
+  readonly rules: readonly unknown[];
+}
+
+/**
+ * For each of these Changes, the mutating webhooks and policies whose rules name its kind, as one text. Undefined where there is none.
+ * Selectors and conditions are left to the dry run. Throws CannotSee.
+ */
+export async function mutatorsOn(
+  changes: readonly Change[],
+  world: ReadWorld,
+): Promise<(change: Change) => string | undefined> {
+  const keyOf = ({ object }: Change): string => `${object.endpoint} ${object.apiVersion ?? ''} ${object.kind}`;
+  const kinds = [...new Map(changes.map((change) => [keyOf(change), change.object]))];
+  const found = new Map<string, string>();
+  for (const [endpoint, ofEndpoint] of Map.groupBy(kinds, ([, object]) => object.endpoint)) {
+    const kube = world.kube(endpoint === 'argocd' ? 'argocd' : 'cluster');
+    const all = await mutatorsIn(kube);
+    for (const [key, { apiVersion = '', kind }] of all.length === 0 ? [] : ofEndpoint) {
+      const resource = (await kube.resource(apiVersion, kind))?.resource ?? '';
+      const names = all.filter(({ rules }) => rules.some((rule) => matches(rule, groupOf(apiVersion), resource)));
+      if (names.length > 0) found.set(key, names.map(({ name }) => name).join(', '));
+    }
+  }
+  return (change) => found.get(keyOf(change));
+}
+
+/** A kind that may not be listed counts as one that changes everything. */
+async function mutatorsIn(kube: KubeReader): Promise<Mutator[]> {
+  const lists = MUTATOR_KINDS.map(async ({ versions, kind }): Promise<readonly Mutator[]> => {
+    const rules = [{ operations: ['*'], apiGroups: ['*'], resources: ['*'] }];
+    const unseen = [{ name: `each ${kind}, which you may not list`, rules }];
+    for (const version of versions)
+      if (await kube.resource(version, kind)) return unlessForbidden(kube.facts(version, kind, {}, mutatorOf), unseen);
+    return [];
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+function mutatorOf(object: KubeObject): Mutator {
+  const ofWebhooks = listAt(object, 'webhooks').flatMap((one) => listAt(one, 'rules'));
+  const ofPolicy = listAt(object, 'spec', 'matchConstraints', 'resourceRules');
+  return { name: `${object.kind} ${object.metadata.name}`, rules: [...ofWebhooks, ...ofPolicy] };
+}
+
+/** A patch is an UPDATE. kubernetes.io, "Dynamic Admission Control": "Matching requests: rules". */
+function matches(rule: unknown, group: string, resource: string): boolean {
+  const names = (field: string, ...words: readonly string[]): boolean =>
+    listAt(rule, field).some((one) => one === '*' || words.includes(one as string));
+  return (
+    names('operations', 'UPDATE') && names('apiGroups', group) && names('resources', resource, `${resource}/*`, '*/*')
+  );
+}
