@@ -19,6 +19,7 @@ import { againstNotes } from './against-notes.ts';
 import { besideSnapshot } from './other-snapshots.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
+import { newNameText } from './new-name.ts';
 import { besideAnother, besideLater, ofAnotherLife } from './other-volumes.ts';
 
 /** Each claim is Bound, to a volume that has its data, and no volume of the disaster is left without its claim. */
@@ -329,9 +330,10 @@ function leftWaiting(claims: readonly ClaimFacts[], { namespace, waiting }: Inde
   const names = new Set(claims.map(({ name }) => name));
   return [...waiting]
     .filter(([name]) => !names.has(name))
-    .map(([name, pv]) => ({
+    .map(([name, pv], at) => ({
       state: 'bad',
-      text: `${pv.name} waits for claim ${namespace}/${name}, which is not there. To have it made: --choose ${namespace}/${name}=${pv.name}`,
+      // each comparison goes over all claims, and there may be thousands
+      text: `${pv.name} waits for claim ${namespace}/${name}, which is not there. ${at < 20 ? newNameText(name, pv, claims) : ''}To have it made: --choose ${namespace}/${name}=${pv.name}`,
       look: `kubectl describe pv ${pv.name}`,
     }));
 }

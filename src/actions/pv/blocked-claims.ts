@@ -12,7 +12,7 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
-import { renamedSetLines } from './earlier-names.ts';
+import { renamedSetLines, withOwnEarlier } from './earlier-names.ts';
 import { unblockLines } from './unblock.ts';
 
 /**
@@ -121,7 +121,10 @@ export function blocked(
   situation: Situation,
   all: readonly Match[],
 ): Planned {
-  const contested = found.map((match) => ({ ...match, problems: match.problems.toSorted(hardestFirst) }));
+  const contested = withOwnEarlier(found).map((match) => ({
+    ...match,
+    problems: match.problems.toSorted(hardestFirst),
+  }));
   const guards = contested.flatMap(guardsOf).filter((guard) => !isOverridden(guard, situation));
   const problems = contested.flatMap((match) =>
     match.problems.map(({ code, text }) => [`${match.claim.namespace}/${match.claim.name}`, code, text]),

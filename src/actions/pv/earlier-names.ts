@@ -20,6 +20,16 @@ export function renamedLines(match: Match): string[] {
   return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
 }
 
+/** A set may have a claim for its data and one for its log. An old volume that fits another of these claims better is not offered to this one. */
+export function withOwnEarlier(matches: readonly Match[]): Match[] {
+  if (matches.length > AT_ONCE) return [...matches];
+  const likeness = ({ claim }: Match, pv: PvFacts): number => wordsShared(claim.name, pv.claim?.name ?? '');
+  return matches.map((match) => {
+    const own = match.unasked.filter((pv) => matches.every((other) => likeness(other, pv) <= likeness(match, pv)));
+    return own.length > 0 ? { ...match, unasked: own } : match;
+  });
+}
+
 /** The same where only the disk of the earlier claim is left. */
 function bareLines({ claim, unaskedDisks }: Match): string[] {
   const end = memberEndOf(claim.name)?.end;
@@ -36,20 +46,25 @@ function bareLines({ claim, unaskedDisks }: Match): string[] {
 export function renamedSetLines(matches: readonly Match[]): string[] {
   const pairs = matches.flatMap((match) => {
     const [pv, ...others] = earlierOf(match);
-    const isOpen = match.problems[0]?.code === 'no-volume' && match.candidates.length === 0;
+    const isOpen =
+      match.problems[0]?.code === 'no-volume' && match.candidates.every((one) => match.setAside.includes(one));
     return isOpen && pv && others.length === 0 && isSameMember(match, pv) ? [{ match, pv }] : [];
   });
   const [first] = pairs;
   const isWhole = new Set(pairs.map(({ pv }) => pv)).size === matches.length;
   if (!first || !isWhole || pairs.length < 2 || pairs.length > AT_ONCE) return [];
-  if (new Set(pairs.map(({ pv }) => pv.claim?.name.replace(ORDINAL, ''))).size > 1) return [];
+  // the members of one template must all come from one earlier template
+  const moves = new Set(pairs.map(({ match, pv }) => `${templateOf(match.claim.name)} ${templateOf(pv.claim?.name)}`));
+  if (moves.size > new Set(pairs.map(({ match }) => templateOf(match.claim.name))).size) return [];
   const choices = pairs.map(({ match, pv }) => choiceOf(match, pv)).join(' ');
   return [
     `if ${first.match.claim.name} was called ${first.pv.claim?.name ?? ''} before, and the others likewise: ${choices}`,
   ];
 }
 
-const ORDINAL = /-\d+$/;
+function templateOf(claim = ''): string {
+  return claim.replace(/-\d+$/, '');
+}
 
 /** The disk of another member has that member's data. So where some have the number of this one, only those count. */
 function earlierOf(match: Match): PvFacts[] {

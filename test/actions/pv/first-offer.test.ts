@@ -65,6 +65,18 @@ it.each([
   },
 );
 
+it('after a set with two templates was renamed, one command gives each claim the disk of its own template', async () => {
+  const objects = ['storage', 'wal'].map((one) =>
+    pvObject({ name: `pv-${one}`, handle: `vol-${one}`, claim: `shop/${one}-tick-tsdb-0` }),
+  );
+  const volumes = ['storage', 'wal'].map((one) => ec2VolumeFor(`vol-${one}`, `${one}-tick-tsdb-0`));
+  const input = { namespace: 'shop', claims: ['storage-tick-0', 'wal-tick-0'] };
+  const planned = await planIn(pvRebind, input, { objects: [namespaceObject(), nodeObject(), ...objects], volumes });
+  const lines = planned.effect === 'blocked' ? planned.next : [];
+  expect(lines[0]).toMatch(/: --choose shop\/storage-tick-0=pv-storage --choose shop\/wal-tick-0=pv-wal$/);
+  expect(lines.join()).not.toMatch(/storage-tick-0=pv-wal|wal-tick-0=pv-storage/);
+});
+
 it.each([
   ['monitoring.coreos.com/v1', 'Prometheus', 'TEMPLATE-SET-0'],
   ['postgresql.cnpg.io/v1', 'Cluster', 'db-1, db-2'],
