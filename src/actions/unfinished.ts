@@ -70,7 +70,7 @@ function adviceFor(waiting: readonly string[]): string[] {
   const toRead = `renew your credentials, give the target a region if it lacks one, or get the missing rights. Then resume. This prints the rights: ${RIGHTS_COMMAND}`;
   // to start a workload is right only once no claim waits
   const toFinish = seen.some(isOfData)
-    ? 'finish the recovery first, and start nothing by hand. Override only if nobody needs the old data. Only one run works at a time. So if the recovery is another run, pause this one and end it with drctl abort. See what is not on its volume: drctl volumes'
+    ? 'finish the recovery first, and start nothing by hand. Override only if nobody needs the old data. Only one run works at a time. So if the recovery is another run, end this one first (drctl abort RUN --because REASON). See what is not on its volume: drctl volumes'
     : 'finish the recovery first. If it was aborted, start these workloads by the commands of: drctl status';
   return [...(seen.length > 0 ? [toFinish] : []), ...(seen.length < waiting.length ? [toRead] : [])];
 }

@@ -118,7 +118,7 @@ function keptVolume({ object, before, body }: Change): Traces | undefined {
     what: `its claim ${labelOf(object)} was deleted, ${typeof handle === 'string' ? `the volume ${handle} was kept` : 'the PersistentVolume was kept; drctl has not seen its disk'}`,
     takeBack: `kubectl get persistentvolume ${quoted(name)} -o yaml`,
     mind: 'look at what is on it before anybody deletes it',
-    ...(typeof handle !== 'string' && { isUnseen: true }),
+    ...(typeof handle === 'string' ? { handle } : { isUnseen: true }),
     ...(typeof sameAs === 'string' && {
       kind: 'object',
       what: `its claim ${labelOf(object)} was deleted. It names the same folder as ${sameAs}`,

@@ -2,7 +2,7 @@ import type { Change } from '../model/change.ts';
 import type { Digest } from '../model/digest.ts';
 import { isJsonObject } from '../model/json.ts';
 import type { Definition, DriverRecord, JournalLine, Outcome, RunOpened } from '../model/journal.ts';
-import type { Finding } from '../model/proof.ts';
+import { type Finding, LOOK } from '../model/proof.ts';
 import type { Answer, Question } from '../model/question.ts';
 import { type Told, toldSince } from '../model/told.ts';
 import { type ChangeState, emptyStep, stepAfter, type StepState } from './fold-step.ts';
@@ -177,6 +177,11 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
     case 'step.ended': {
       const openQuestions = draft.openQuestions.filter(({ question }) => question.step !== event.step);
       return foldStep({ ...draft, openQuestions, exceptions: withSkip(draft, event) }, line);
+    }
+    case 'step.regressed': {
+      // it said that every step has ended
+      const openQuestions = draft.openQuestions.filter(({ question }) => question.step !== LOOK);
+      return foldStep({ ...draft, openQuestions }, line);
     }
     case 'changes.began':
       return foldStep(draft.undoing === undefined ? draft : withoutProof(draft), line);

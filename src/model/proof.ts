@@ -16,6 +16,8 @@ export interface Finding {
   readonly lost?: string;
   /** A person has chosen other data than a claim had, or somebody else, or an earlier run, has restored older data. */
   readonly exchanged?: string;
+  /** Handles of the volumes that the run has set aside, and that are gone. */
+  readonly gone?: readonly string[];
   /** A command that shows the cause. */
   readonly look?: string;
 }
@@ -34,3 +36,6 @@ export function worstFirst(findings: readonly Finding[]): Finding[] {
 export function subjectsOf(findings: readonly Finding[]): string[] {
   return findings.flatMap(({ state, text }) => (state === 'ok' ? [] : (text.split('. ')[0] ?? '')));
 }
+
+/** The last look is no step of a runbook. Its questions and notices have this in the place of a step's id. */
+export const LOOK = 'proof';

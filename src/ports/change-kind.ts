@@ -49,6 +49,8 @@ export interface Remnant {
   /** The command for a person; absent where there is none. */
   readonly takeBack?: string;
   readonly mind?: string;
+  /** Of a `volume`: the handle of its disk. */
+  readonly handle?: string;
   /** Of a `volume`: drctl has not seen its disk, which may be gone. */
   readonly isUnseen?: true;
 }

@@ -141,7 +141,9 @@ function goneFindings(setAside: readonly string[], disks: readonly CloudVolume[]
   if (gone.length === 0) return [];
   const which = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
   const text = `${counted(gone.length, 'new volume')} that ${gone.length === 1 ? 'was' : 'were'} set aside, to be kept, ${gone.length === 1 ? 'is' : 'are'} gone: ${which}. What was written to ${gone.length === 1 ? 'it' : 'them'} is lost, unless a snapshot has it`;
-  return [{ state: 'bad', text, look: `aws ec2 describe-snapshots --filters Name=volume-id,Values=${gone[0] ?? ''}` }];
+  return [
+    { state: 'bad', text, gone, look: `aws ec2 describe-snapshots --filters Name=volume-id,Values=${gone[0] ?? ''}` },
+  ];
 }
 
 interface Place extends RecoveredPlace {

@@ -35,7 +35,10 @@ export interface Leftover {
 }
 
 /** From the Changes that were performed, and may have been; in the order in which they were. */
-export function leftoversOf(state: Pick<RunState, 'steps' | 'exceptions' | 'opened' | 'outcome'>): readonly Leftover[] {
+export function leftoversOf(
+  state: Pick<RunState, 'steps' | 'exceptions' | 'opened' | 'outcome' | 'proof'>,
+): readonly Leftover[] {
+  const gone = new Set(state.proof?.findings.flatMap((one) => one.gone ?? []));
   const performed = Object.values(state.steps)
     .flatMap((step) => step.changes.map((change) => ({ step: step.id, change })))
     .filter(({ change }) => change.outcome !== 'not-performed' && change.outcome !== 'settled-redo')
@@ -58,7 +61,7 @@ export function leftoversOf(state: Pick<RunState, 'steps' | 'exceptions' | 'open
     ...switchedOf(performed, state.opened),
     ...performed
       .flatMap((one, index) =>
-        remnantsOf(one, state.opened).filter(
+        remnantsOf(one, state.opened, gone).filter(
           ({ kind, object }) => kind !== 'volume' || index > (boundAt.get(object) ?? -1),
         ),
       )
@@ -187,9 +190,15 @@ function clean(value: Json): Json {
   return JSON.parse(text) as Json;
 }
 
-function remnantsOf({ step, outcome, endpoint, traces }: Performed, opened: RunState['opened']): Leftover[] {
+/** `gone` are the disks that the last look has missed: it tells of them itself. */
+function remnantsOf(
+  { step, outcome, endpoint, traces }: Performed,
+  opened: RunState['opened'],
+  gone: ReadonlySet<string>,
+): Leftover[] {
   const isSure = outcome === 'done' || outcome === 'settled-done';
-  return (traces.remnants ?? []).map(({ kind, object, what, ...back }) => ({
+  const left = (traces.remnants ?? []).filter(({ handle = '' }) => !gone.has(handle));
+  return left.map(({ kind, object, what, handle: _, ...back }) => ({
     kind,
     object,
     what: isSure ? what : `${what} (perhaps: its outcome is unknown)`,

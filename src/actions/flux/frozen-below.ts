@@ -52,7 +52,7 @@ export function blockedByFrozen(frozen: readonly string[], situation: Situation)
       ? [`renew your credentials, or get the missing rights. Then resume. This prints the rights: ${RIGHTS_COMMAND}`]
       : [
           'if that freeze is for another cluster, resume this run after its protection has ended',
-          'if it is for another namespace of this cluster, end this run with drctl abort. Once that namespace is recovered, run end-protection for it, and then for this one',
+          'if it is for another namespace of this cluster, end this run (drctl abort RUN --because REASON). Once that namespace is recovered, run end-protection for it, and then for this one',
         ],
     guards: [guard],
   };

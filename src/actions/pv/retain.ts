@@ -353,7 +353,7 @@ function nothingLeft(given: Input, snapshots: readonly string[], meant: string |
         'in a recovery, name a volume that has lost its claimRef: --choose NAMESPACE/CLAIM=VOLUME',
         'if the runbook has a later step that finds disks without a PersistentVolume, leave this one out: --skip STEP --because "…"',
         'if a snapshot is left, name it: --choose NAMESPACE/CLAIM=SNAPSHOT. See them: aws ec2 describe-snapshots --owner-ids self',
-        'if disks and snapshots are gone, only a backup has their data. End this run before you restore one; what it has stopped stays stopped: drctl abort --because "…"',
+        'if disks and snapshots are gone, only a backup has their data. End this run before you restore one; what it has stopped stays stopped: drctl abort RUN --because REASON',
       ],
     };
   const more = snapshots.length > 1 ? ` and ${snapshots.length - 1} more` : '';

@@ -4,6 +4,7 @@ import { isDrctlError, messageOf, DrctlError, RIGHTS_COMMAND } from '../../model
 import type { Json } from '../../model/json.ts';
 import type { PlannedStep } from '../../model/plan.ts';
 import { type Contexts, FINAL_COMMANDS, inPlace } from '../../model/in-context.ts';
+import { shortRun } from '../../model/short-run.ts';
 import { quoted } from '../../model/quote.ts';
 import { withVolumesFlags } from '../../model/volumes-command.ts';
 import type { Gate, Step } from '../../model/runbook.ts';
@@ -235,7 +236,10 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
 /** An action knows neither its step nor how the target is called on the command line, and a person may paste it where another context is current. */
 export function asTyped(next: string, { at }: Step, id: string, out: PlanContext): string {
   const text = inPlace(withVolumesFlags(next.replace(' STEP ', ` ${quoted(id)} `), out), at, out.contexts);
-  return text.replace(RIGHTS_COMMAND, (found) => out.rightsCommand ?? found);
+  const run = out.run === undefined ? 'RUN' : shortRun(out.run);
+  return text
+    .replace(RIGHTS_COMMAND, (found) => out.rightsCommand ?? found)
+    .replace('drctl abort RUN', `drctl abort ${run}`);
 }
 
 /** What an action establishes that keeps data from harm, or harm from data. */

@@ -1,4 +1,4 @@
-import { isProven, subjectsOf, worstFirst, type Finding } from '../../model/proof.ts';
+import { isProven, subjectsOf, worstFirst, type Finding, LOOK } from '../../model/proof.ts';
 import type { Blobs } from '../../ports/blobs.ts';
 import type { EndangeredClaim, Prover, Recovered } from '../../ports/prover.ts';
 import { doneChanges, type RunState } from '../../journal/fold.ts';
@@ -160,9 +160,6 @@ function overridden({ answers }: Pick<RunState, 'answers'>, guard: string): stri
   const labels = [...steps].flatMap((step) => overridesIn({ answers }, step)).map((one) => one.guard);
   return labels.flatMap((label) => (label.startsWith(`${guard}:`) ? [label.slice(guard.length + 1)] : []));
 }
-
-/** What the screen calls it, among the phases and steps of the runbook. */
-const LOOK = 'proof';
 
 const UNPROVEN = 'every step has ended, but what was to come back is not proven';
 
