@@ -25,7 +25,8 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
   const judge = byRules(rules);
   return async (changes, world, options = {}) => {
-    const admitted = await admittedAmong(changes, world, options.isAtOnce === true);
+    // a batch that does not go at once has one item
+    const admitted = await admittedAmong(changes, world, { triesAll: options.isAtOnce === true });
     if (admitted.size === 0) return judge(changes, world, options);
     const stored = changes.map((change) => admitted.get(change)?.change ?? change);
     const found = await judge(stored, world, options);

@@ -1,3 +1,4 @@
+import { kubeEndpointOf } from '../changes/kube-target.ts';
 import { MUTATOR_KINDS } from '../inventory/controller-kinds.ts';
 import { listAt } from '../inventory/fields.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
@@ -20,12 +21,13 @@ export async function mutatorsOn(
   world: ReadWorld,
 ): Promise<(change: Change) => string | undefined> {
   const keyOf = ({ object }: Change): string => `${object.endpoint} ${object.apiVersion ?? ''} ${object.kind}`;
-  const kinds = [...new Map(changes.map((change) => [keyOf(change), change.object]))];
+  const kinds = [...new Map(changes.map((change) => [keyOf(change), change]))];
   const found = new Map<string, string>();
-  for (const [endpoint, ofEndpoint] of Map.groupBy(kinds, ([, object]) => object.endpoint)) {
-    const kube = world.kube(endpoint === 'argocd' ? 'argocd' : 'cluster');
+  for (const [endpoint, ofEndpoint] of Map.groupBy(kinds, ([, change]) => kubeEndpointOf(change))) {
+    const kube = world.kube(endpoint);
     const all = await mutatorsIn(kube);
-    for (const [key, { apiVersion = '', kind }] of all.length === 0 ? [] : ofEndpoint) {
+    for (const [key, { object }] of all.length === 0 ? [] : ofEndpoint) {
+      const { apiVersion = '', kind } = object;
       const resource = (await kube.resource(apiVersion, kind))?.resource ?? '';
       const names = all.filter(({ rules }) => rules.some((rule) => matches(rule, groupOf(apiVersion), resource)));
       if (names.length > 0) found.set(key, names.map(({ name }) => name).join(', '));

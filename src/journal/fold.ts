@@ -26,8 +26,10 @@ export interface RunState {
   /** What the last look at everything found, once all steps had ended; absent where the run brings nothing back. */
   readonly proof?: { readonly at: string; readonly findings: readonly Finding[] };
   readonly updatedAt: string;
-  /** When the run ended, by the clock of the API server, like the incident start. An undo after that does not change it. */
+  /** When the run ended; an undo after that does not change it. */
   readonly endedAt?: string;
+  /** Milliseconds that the API server's clock was ahead of that machine's. */
+  readonly ahead?: number;
   /** The line that says so came from an archive. */
   readonly endedElsewhere?: true;
   /** The step whose undo was begun and has not ended: under way, or cut off. */
@@ -150,8 +152,8 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
     case 'run.ended':
       return {
         ...withoutUndo(draft),
-        endedAt:
-          (draft.undoing && draft.endedAt) ?? new Date(Date.parse(line.at) + (Number(event.ahead) || 0)).toISOString(),
+        endedAt: (draft.undoing && draft.endedAt) ?? line.at,
+        ...(draft.undoing === undefined && typeof event.ahead === 'number' && { ahead: event.ahead }),
         ...(line.seq <= draft.carriedTo && { endedElsewhere: true }),
         outcome: event.outcome,
         because: event.because,
@@ -179,7 +181,7 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
       return foldStep({ ...draft, openQuestions, exceptions: withSkip(draft, event) }, line);
     }
     case 'step.regressed': {
-      // it said that every step has ended
+      // the question of the last look is out of date: not every step has ended any more
       const openQuestions = draft.openQuestions.filter(({ question }) => question.step !== LOOK);
       return foldStep({ ...draft, openQuestions }, line);
     }

@@ -4,6 +4,7 @@ import { shortRun } from '../model/short-run.ts';
 import { IdentityGuard } from '../engine/cluster/identity.ts';
 import { isEmpty } from '../engine/runs/approve-plan.ts';
 import { isMadeAfter, RECENT } from '../inventory/lately.ts';
+import { endOnTarget } from '../journal/end-time.ts';
 import type { RunState } from '../journal/fold.ts';
 import { leftoversOf } from '../report/leftovers.ts';
 import { earlierRunOf } from './earlier-run.ts';
@@ -48,7 +49,7 @@ async function onlyDisturbs(earlier: RunState, session: Session, tools: Toolbox)
   const last = lastRunOf(earlier, session);
   // older journals have the end by the clock of a machine, which may be behind that of the cluster
   const isSameStart = Date.parse(session.impactAt ?? '') === Date.parse(earlier.opened?.impactAt ?? '');
-  const isNewIncident = !isSameStart && Date.parse(session.impactAt ?? '') > Date.parse(earlier.endedAt ?? '');
+  const isNewIncident = !isSameStart && Date.parse(session.impactAt ?? '') > endOnTarget(earlier);
   if (!last || isNewIncident) return false;
   const identity = await new IdentityGuard(session.target, session.opened.world, tools.clock).verify();
   if (!isEmpty(await planWith(session, tools, identity, last))) return false;

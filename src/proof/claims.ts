@@ -326,14 +326,14 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
 }
 
 /** Released by the disaster, and their claims were not made again. */
-function leftWaiting(claims: readonly ClaimFacts[], { namespace, waiting }: Indexed): Finding[] {
+function leftWaiting(claims: readonly ClaimFacts[], { namespace, waiting, pvs }: Indexed): Finding[] {
   const names = new Set(claims.map(({ name }) => name));
   return [...waiting]
     .filter(([name]) => !names.has(name))
     .map(([name, pv], at) => ({
       state: 'bad',
       // each comparison goes over all claims, and there may be thousands
-      text: `${pv.name} waits for claim ${namespace}/${name}, which is not there. ${at < 20 ? newNameText(name, pv, claims) : ''}To have it made: --choose ${namespace}/${name}=${pv.name}`,
+      text: `${pv.name} waits for claim ${namespace}/${name}, which is not there. ${at < 20 ? newNameText(name, pv, claims, { pvs, waiting }) : ''}To have it made: --choose ${namespace}/${name}=${pv.name}`,
       look: `kubectl describe pv ${pv.name}`,
     }));
 }

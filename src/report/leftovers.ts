@@ -190,7 +190,7 @@ function clean(value: Json): Json {
   return JSON.parse(text) as Json;
 }
 
-/** `gone` are the disks that the last look has missed: it tells of them itself. */
+/** `gone` are disks that no longer exist. The last look tells of them itself. */
 function remnantsOf(
   { step, outcome, endpoint, traces }: Performed,
   opened: RunState['opened'],

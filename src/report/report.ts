@@ -1,3 +1,4 @@
+import { endOnTarget } from '../journal/end-time.ts';
 import { foldRun, type RunState, type StepState } from '../journal/fold.ts';
 import { titleOfStep } from '../journal/step-title.ts';
 import { formatDuration } from '../model/duration.ts';
@@ -157,7 +158,7 @@ function objectiveOf(state: RunState, rtoMs: number | undefined, now: string): O
   const rto = rtoMs === undefined ? {} : { rtoMs };
   if (impactAt === undefined)
     return { ...rto, text: 'cannot be judged: nobody said when the disaster began (--incident-start)' };
-  const tookMs = Date.parse((recovered && endedAt) || now) - Date.parse(impactAt);
+  const tookMs = (recovered && endedAt ? endOnTarget(state) : Date.parse(now)) - Date.parse(impactAt);
   const took = formatDuration(tookMs);
   if (!recovered)
     return { ...rto, tookMs, text: `not recovered by this run; ${took} after the incident start at its last entry` };

@@ -12,7 +12,7 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
-import { renamedSetLines, withOwnEarlier } from './earlier-names.ts';
+import { renamedSetLines, withOwnTemplate } from './earlier-names.ts';
 import { unblockLines } from './unblock.ts';
 
 /**
@@ -121,7 +121,7 @@ export function blocked(
   situation: Situation,
   all: readonly Match[],
 ): Planned {
-  const contested = withOwnEarlier(found).map((match) => ({
+  const contested = withOwnTemplate(found).map((match) => ({
     ...match,
     problems: match.problems.toSorted(hardestFirst),
   }));

@@ -20,14 +20,27 @@ export function renamedLines(match: Match): string[] {
   return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
 }
 
-/** A set may have a claim for its data and one for its log. An old volume that fits another of these claims better is not offered to this one. */
-export function withOwnEarlier(matches: readonly Match[]): Match[] {
-  if (matches.length > AT_ONCE) return [...matches];
-  const likeness = ({ claim }: Match, pv: PvFacts): number => wordsShared(claim.name, pv.claim?.name ?? '');
+/**
+ * A pod may have a claim for its data and one for its log. Where it had both before, too, each claim is offered only the volume of its own template.
+ * That needs the same templates on both sides: between the claims of different pods, a shared word shows nothing.
+ */
+export function withOwnTemplate(matches: readonly Match[]): Match[] {
+  const wanted = new Set(matches.map(({ claim }) => claim.name));
   return matches.map((match) => {
-    const own = match.unasked.filter((pv) => matches.every((other) => likeness(other, pv) <= likeness(match, pv)));
-    return own.length > 0 ? { ...match, unasked: own } : match;
+    const { template, pod } = partsOf(match.claim.name);
+    const earlier = new Set(match.unasked.map(({ claim }) => claim?.name));
+    const isOfOther = (pv: PvFacts): boolean => {
+      const was = partsOf(pv.claim?.name);
+      return was.template !== template && wanted.has(`${was.template}-${pod}`) && earlier.has(`${template}-${was.pod}`);
+    };
+    return match.unasked.some(isOfOther) ? { ...match, unasked: match.unasked.filter((pv) => !isOfOther(pv)) } : match;
   });
+}
+
+/** A StatefulSet names a claim TEMPLATE-POD. The first word stands for the template. */
+function partsOf(claim = ''): { readonly template: string; readonly pod: string } {
+  const [template = '', ...rest] = claim.split('-');
+  return { template, pod: rest.join('-') };
 }
 
 /** The same where only the disk of the earlier claim is left. */
@@ -53,18 +66,19 @@ export function renamedSetLines(matches: readonly Match[]): string[] {
   const [first] = pairs;
   const isWhole = new Set(pairs.map(({ pv }) => pv)).size === matches.length;
   if (!first || !isWhole || pairs.length < 2 || pairs.length > AT_ONCE) return [];
-  // the members of one template must all come from one earlier template
-  const moves = new Set(pairs.map(({ match, pv }) => `${templateOf(match.claim.name)} ${templateOf(pv.claim?.name)}`));
-  if (moves.size > new Set(pairs.map(({ match }) => templateOf(match.claim.name))).size) return [];
+  const count = (names: readonly string[]): number => new Set(names.map((one) => one.replace(ORDINAL, ''))).size;
+  const names = pairs.map(({ match, pv }) => ({ now: partsOf(match.claim.name), was: partsOf(pv.claim?.name) }));
+  const isOneSet =
+    names.every(({ now, was }) => now.template === was.template) &&
+    count(names.map(({ now }) => now.pod)) + count(names.map(({ was }) => was.pod)) === 2;
+  if (!isOneSet && count(pairs.map(({ pv }) => pv.claim?.name ?? '')) > 1) return [];
   const choices = pairs.map(({ match, pv }) => choiceOf(match, pv)).join(' ');
   return [
     `if ${first.match.claim.name} was called ${first.pv.claim?.name ?? ''} before, and the others likewise: ${choices}`,
   ];
 }
 
-function templateOf(claim = ''): string {
-  return claim.replace(/-\d+$/, '');
-}
+const ORDINAL = /-\d+$/;
 
 /** The disk of another member has that member's data. So where some have the number of this one, only those count. */
 function earlierOf(match: Match): PvFacts[] {

@@ -1,3 +1,4 @@
+import { endOnTarget } from '../../journal/end-time.ts';
 import { isOver } from '../../model/outcome.ts';
 import { shortRun } from '../../model/short-run.ts';
 import { counted } from '../../model/counted.ts';
@@ -94,9 +95,9 @@ function becauseOf({ because, state }: RunResult): string {
 
 /** Against the objective, where the runbook has one. */
 function clockLines(state: RunState, width: number): string[] {
-  const { opened, outcome, endedAt = '' } = state;
+  const { opened, outcome } = state;
   if (opened?.impactAt === undefined || !outcome.startsWith('succeeded')) return [];
-  const took = Date.parse(endedAt) - Date.parse(opened.impactAt);
+  const took = endOnTarget(state) - Date.parse(opened.impactAt);
   const { rtoMs } = opened.runbook;
   if (isUnseen(state))
     return wrapped('Steps were left out, and nothing was looked at in the end: no objective is judged.', width);

@@ -177,7 +177,8 @@ function lossesOf({ consequences = [] }: Change): Consequence[] {
 }
 
 /** Why it is refused, and what makes it safe. */
-function lossText({ object, through, may }: Consequence, keepText = byStep): string {
+function lossText({ effect, object, through, may }: Consequence, keepText = byStep): string {
+  if (effect === 'exposes') return `this would take a protection from ${labelOf(object)}: ${through}`;
   const lead = `this ${may === true ? 'may' : 'would'} delete ${labelOf(object)}`;
   if (through.endsWith(NOT_HERE)) return `${lead}, perhaps with its data. ${through}`;
   // Velero may only forget a backup, and leave its files

@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../model/json.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -14,7 +14,8 @@ interface Started {
 
 /** The command that prints the rights that this run lacks, ready to paste. */
 export function rightsCommandOf({ runbook, parameters, target, baseDir }: Started): string {
-  const file = resolve(runbook.file);
+  // a runbook that ships has an absolute path. A user may have typed a relative one, in another directory
+  const file = isAbsolute(runbook.file) ? runbook.file : join(baseDir, basename(runbook.file));
   const given = Object.entries(parameters)
     .filter(([name, value]) => !isDeepStrictEqual(value, runbook.parameters[name]?.default))
     .flatMap(([name, value]) => ['--param', `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`]);

@@ -77,6 +77,17 @@ it('after a set with two templates was renamed, one command gives each claim the
   expect(lines.join()).not.toMatch(/storage-tick-0=pv-wal|wal-tick-0=pv-storage/);
 });
 
+it('where two sets were renamed, each claim is offered both disks, and no command pairs them', async () => {
+  const names = ['data-zookeeper-0', 'datadir-kafka-0'];
+  const objects = names.map((one) => pvObject({ name: `pv-${one}`, handle: `vol-${one}`, claim: `shop/${one}` }));
+  const volumes = names.map((one) => ec2VolumeFor(`vol-${one}`, one));
+  const input = { namespace: 'shop', claims: ['datadir-zk-0', 'data-broker-0'] };
+  const planned = await planIn(pvRebind, input, { objects: [namespaceObject(), nodeObject(), ...objects], volumes });
+  const lines = planned.effect === 'blocked' ? planned.next : [];
+  expect(lines.filter((line) => /--choose.*--choose/.test(line))).toEqual([]);
+  expect(lines.filter((line) => /-0=pv-/.test(line))).toHaveLength(2);
+});
+
 it.each([
   ['monitoring.coreos.com/v1', 'Prometheus', 'TEMPLATE-SET-0'],
   ['postgresql.cnpg.io/v1', 'Cluster', 'db-1, db-2'],
