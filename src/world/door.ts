@@ -9,6 +9,7 @@ import { atPlace, type CommandPlace } from './command-place.ts';
 import { sendHttp } from './http.ts';
 import type { Kube } from './kube/open.ts';
 import { Limiter } from './limiter.ts';
+import { spareMemoryFor } from './memory.ts';
 import { runCommand } from './shell.ts';
 import { assertInTime, channelOpening, writeTransport } from './transport.ts';
 
@@ -33,6 +34,8 @@ export function openDoor(parts: DoorParts): Door {
   return {
     endpoints: parts.endpoints,
     open(grant) {
+      // the Lease is also renewed while lists are read
+      if (grant.only === undefined) spareMemoryFor('writing');
       const limiter = limiters.get(grant.step) ?? new Limiter();
       limiters.set(grant.step, limiter);
       return outletOf(parts, limiter, grant);

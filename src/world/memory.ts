@@ -14,8 +14,21 @@ const FEW = ['--heap-growing-percent=50', '--semi-space-growth-factor=1'];
  */
 const PARSER = ['--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
 
-/** With thousands of objects alive, the heap grows in smaller steps, and the compiler works on smaller pieces. */
-const MANY = ['--heap-growing-percent=10', '--no-turbo-inlining'];
+/**
+ * With thousands of objects alive, the heap grows in smaller steps, in percent. The peak comes while lists are read and compared. Writes leave
+ * room below that peak, and each collection that they spare is a sixth of a second.
+ */
+const MANY = { listing: 10, writing: 25 };
+
+/** Undefined while few objects are alive. */
+let work: keyof typeof MANY | undefined;
+
+/** Says what the process does from now on. It changes nothing while few objects are alive. */
+export function spareMemoryFor(next: keyof typeof MANY): void {
+  if (work === undefined || work === next) return;
+  work = next;
+  setFlagsFromString(`--heap-growing-percent=${MANY[next]}`);
+}
 
 /** Alive, in bytes: that of some seven thousand volumes with their Changes (docs/bench.md). */
 const MUCH = 62e6;
@@ -27,7 +40,9 @@ export function spareMemory(v8: string = process.versions.v8): boolean {
   const observer = new PerformanceObserver((list) => {
     if (!list.getEntries().some(isWhole) || getHeapStatistics().used_heap_size < MUCH) return;
     observer.disconnect();
-    MANY.forEach(setFlagsFromString);
+    work = 'listing';
+    // without inlining, the compiler works on smaller pieces
+    [`--heap-growing-percent=${MANY.listing}`, '--no-turbo-inlining'].forEach(setFlagsFromString);
   });
   observer.observe({ entryTypes: ['gc'] });
   return true;

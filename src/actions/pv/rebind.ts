@@ -94,6 +94,8 @@ type Input = z.infer<typeof input>;
 interface Seen {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
+  /** Of `expected` in `survey`. For 10,000 claims they take some 20 MB, so they are made once. */
+  readonly matches: readonly Match[];
   readonly namespace?: NamespaceFacts;
   readonly unclear?: Moved['unclear'];
   /** All claims of the step, in order, also when only some were looked at. */
@@ -201,6 +203,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     survey: seen,
     uses: await usesOfDisks(mounted, around, world.kube(endpoint), world.cloud),
     expected,
+    matches,
     ...(unclear && { unclear }),
     isDescribed: objects.some((object) => namespaceOf(object) === given.namespace),
     all,
@@ -246,16 +249,16 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   // what runs in a Terminating namespace goes with it
   const leaves = namespace?.terminating === true;
   const workloads = leaves ? NO_WORKLOADS : seen.workloads;
-  const matched = matchVolumes(leaves ? leaving(survey) : survey, expected, whenOf(given, situation));
-  const all = withOldMembers(matched, seen.databases).map((match) => ({
-    ...match,
-    problems: [
+  const matched = leaves ? matchVolumes(leaving(survey), expected, whenOf(given, situation)) : seen.matches;
+  const all = withOldMembers(matched, seen.databases).map((match) => {
+    const problems = [
       ...(seen.writers?.get(match.claim.name) ?? []),
       ...match.problems,
       ...usageProblems(match, workloads),
       ...laterProblems(match, seen.copies, situation),
-    ],
-  }));
+    ];
+    return problems.length === 0 ? match : { ...match, problems };
+  });
   const adopted = adoptedOf({
     all: seen.all.filter(({ name }) => !isGivenUp(name, given, situation)),
     databases: seen.databases,

@@ -9,6 +9,7 @@ import type {
   KubeResource,
   KubeWrite,
 } from '../../ports/read-world.ts';
+import { spareMemoryFor } from '../memory.ts';
 import { CannotSee } from '../trouble.ts';
 import { isNotFound } from './answers.ts';
 import type { KubeApi } from './api.ts';
@@ -34,6 +35,7 @@ export function kubeReader(api: KubeApi, discovery: Discovery): KubeReader {
       return listAll(api, await discovery.served(apiVersion, kind), options, (object) => object);
     },
     async facts(apiVersion, kind, options, factsOf) {
+      spareMemoryFor('listing');
       return listAll(api, await discovery.served(apiVersion, kind), options, factsOf);
     },
     resource: (apiVersion: string, kind: string): Promise<KubeResource | undefined> =>
