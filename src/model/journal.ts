@@ -1,7 +1,7 @@
 import type { Change } from './change.ts';
 import type { Digest } from './digest.ts';
 import type { Contexts } from './in-context.ts';
-import type { Json } from './json.ts';
+import { isJsonObject, type Json } from './json.ts';
 import type { Finding, RecoveredPlace } from './proof.ts';
 import type { Answer, Question } from './question.ts';
 import type { Identity } from './target.ts';
@@ -175,3 +175,8 @@ export interface CheckResult {
 
 /** Why a step has regressed that `drctl undo` took back. */
 export const UNDONE = 'undone';
+
+/** What a person must know of a Change that was done, if its kind has put that into the result. */
+export function warningIn(result: Json | undefined): string | undefined {
+  return isJsonObject(result) && typeof result['warning'] === 'string' ? result['warning'] : undefined;
+}

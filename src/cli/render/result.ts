@@ -1,3 +1,4 @@
+import { warningIn } from '../../model/journal.ts';
 import { endOnTarget } from '../../journal/end-time.ts';
 import { isOver } from '../../model/outcome.ts';
 import { shortRun } from '../../model/short-run.ts';
@@ -47,11 +48,7 @@ export function resultText(result: RunResult, look: ResultLook): string {
     ...(isOver(state) ? [] : unfinishedLines(state, width)),
     ...section('STILL OFF', isOver(state) ? (look.keptOff ?? []) : offTexts(state), width),
     ...section('EXCEPTION', exceptionTexts(state), width),
-    ...section(
-      'NOTE',
-      [...new Set(Object.values(state.steps).flatMap(({ mind }) => (mind === undefined ? [] : [sentence(mind)])))],
-      width,
-    ),
+    ...section('NOTE', noteTexts(state), width),
     ...section('WAITS FOR', waitingTexts(state, isOver(state) || look.heads ? [] : result.waitingFor), width),
     ...leftLines(state, width),
     ...section('EARLIER', isOver(state) ? [earlierText(state) ?? []].flat() : [], width),
@@ -86,6 +83,15 @@ function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean
   const isOfLook = ({ kind, step = '' }: Question): boolean => kind === 'trouble' && !Object.hasOwn(steps, step);
   const isAskedSince = openQuestions.some(({ question, at }) => !isOfLook(question) && at > proof.at);
   return !isAskedSince && Object.values(steps).every(hasEnded);
+}
+
+/** The first warning about a Change of each step, and what the step itself has noted. */
+function noteTexts({ steps }: RunState): string[] {
+  const texts = Object.values(steps).flatMap(({ changes, mind }) => {
+    const [first, ...more] = changes.flatMap(({ result }) => warningIn(result) ?? []);
+    return [first === undefined || more.length === 0 ? first : `${first} (and ${more.length} more like it)`, mind];
+  });
+  return [...new Set(texts.flatMap((text) => (text === undefined ? [] : sentence(text))))];
 }
 
 function becauseOf({ because, state }: RunResult): string {

@@ -1,8 +1,8 @@
 import { lostChanges } from '../../journal/fold.ts';
 import { changeDigestOf, type Change, type Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
-import { isJsonObject, type Json } from '../../model/json.ts';
-import type { BegunChange, ChangeResult } from '../../model/journal.ts';
+import type { Json } from '../../model/json.ts';
+import { type BegunChange, type ChangeResult, warningIn } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import type { ChangeKind, GuardVerdict, Probe } from '../../ports/change-kind.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -196,8 +196,8 @@ async function performOne(
     const sent = await send(begun, guarded.version, step, beganAt, ex);
     if ('result' in sent) {
       await finish(step, { id: begun.id, outcome: 'done', result: sent.result }, ex, item);
-      const because = isJsonObject(sent.result) ? sent.result['warning'] : undefined;
-      if (typeof because === 'string') ex.host.tell({ code: 'warning', level: 'warning', step, data: { because } });
+      const because = warningIn(sent.result);
+      if (because !== undefined) ex.host.tell({ code: 'warning', level: 'warning', step, data: { because } });
       return { is: 'done' };
     }
     if (sent.error.sendFailure !== 'not-performed' && !ex.isUrgent && writesToCluster(change)) {
