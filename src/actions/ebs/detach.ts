@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { detachVolume, isOff } from '../../changes/index.ts';
-import { disksOfNamespace } from '../../inventory/disks.ts';
+import { type Disk, disksOfNamespace } from '../../inventory/disks.ts';
 import { nodeFactsOf } from '../../inventory/survey.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
@@ -64,8 +64,17 @@ async function hangingIn(
   only?: readonly string[],
 ): Promise<Hanging[]> {
   const { disks } = await disksOfNamespace(namespace, world, situation);
-  const attached = disks
-    .filter(({ owner }) => owner.is === 'target')
+  const own = disks.filter(({ owner }) => owner.is === 'target');
+  const chosen = new Set(Object.values(situation.choices ?? {}));
+  const byClaim = Map.groupBy(own, ({ volume }) => volume.madeFor.name);
+  // a copy has the tags of its original, whoever made it. So a person must first say which of the disks of a claim is ours
+  const isOpen = ({ volume, pv }: Disk): boolean =>
+    !pv &&
+    volume.snapshotId !== undefined &&
+    !chosen.has(volume.id) &&
+    (byClaim.get(volume.madeFor.name)?.length ?? 0) > 1;
+  const attached = own
+    .filter((disk) => !isOpen(disk))
     .flatMap(({ volume }) => volume.attachments.map((one) => ({ ...one, volume: volume.id, disk: volume })))
     .filter((one) => one.state !== 'detached' && (only?.includes(keyOf(one)) ?? true));
   if (attached.length === 0) return [];
