@@ -113,12 +113,13 @@ function admittedOf(change: Change, { live, meant, stored }: Tried, mutators: st
 }
 
 /** Many webhooks add a label or an annotation to each write. That must not hold up a recovery, so only those of `meant` count. */
-function judgedPartOf({ metadata, status: _, ...fields }: KubeObject, meant: KubeObject): JsonObject {
+function judgedPartOf(object: KubeObject, meant: KubeObject): JsonObject {
+  const { metadata, status: _, ...fields } = object;
   const { ownerReferences = [], finalizers = [] } = metadata;
   const known = (place: 'labels' | 'annotations') =>
     Object.fromEntries(Object.entries(metadata[place] ?? {}).filter(([key]) => key in (meant.metadata[place] ?? {})));
   const own = { ownerReferences, finalizers, labels: known('labels'), annotations: known('annotations') };
-  return { ...fields, metadata: own } as JsonObject;
+  return { ...fields, metadata: own };
 }
 
 /** The merge patch (RFC 7386) that makes the second of the first. Undefined where they agree; an empty map agrees with none. */

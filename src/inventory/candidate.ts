@@ -112,6 +112,7 @@ export type ProblemCode =
   | 'volume-gone'
   | 'cannot-see-volume'
   | 'owner'
+  | 'outdated'
   | 'size'
   | 'zone'
   | 'no-node'
@@ -125,3 +126,19 @@ export type ProblemCode =
   | 'new-claim'
   | 'in-use'
   | 'refused';
+
+/** A volume, a disk or a snapshot of a claim that nothing asks for. A claim may have had that name before. */
+export interface UnaskedData {
+  /** The name of that claim. */
+  readonly was: string;
+  readonly kind: 'volume' | 'disk' | 'snapshot';
+  /** What `--choose` takes. */
+  readonly id: string;
+  /** The EC2 volume, or the PersistentVolume where there is none. It stays when a step makes or moves the PersistentVolume. */
+  readonly disk: string;
+  /** RFC 3339. */
+  readonly madeAt: string;
+  readonly cluster?: string | undefined;
+  /** Why it may not have the last data of that claim, as one phrase. */
+  readonly doubt?: string | undefined;
+}

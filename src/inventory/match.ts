@@ -8,9 +8,9 @@ import {
   isNamed,
   type OwnVolume,
   type Problem,
+  type UnaskedData,
 } from './candidate.ts';
 import type { ClaimFacts } from './claim.ts';
-import { isThere } from './disks.ts';
 import { isClone, isNewer, isYounger } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import { problemsOf, type Question } from './problems.ts';
@@ -35,8 +35,8 @@ export interface Match {
   readonly free: readonly PvFacts[];
   /** Where it has none: old volumes of claims that nothing asks for. The claim may have had such a name before. */
   readonly unasked: readonly PvFacts[];
-  /** The same of disks that have no PersistentVolume any more. */
-  readonly unaskedDisks: readonly CloudVolume[];
+  /** The same with disks and snapshots, where a step has looked at them. */
+  readonly earlier?: readonly UnaskedData[];
   /** The target has no cloud account: only Kubernetes tells of its disks. */
   readonly isCloudless?: true;
   /** The pods that use that claim, where a step has looked at them. */
@@ -66,12 +66,6 @@ export function matchVolumes(survey: Survey, expected: readonly ExpectedClaim[],
     (pv) =>
       pv.claim && !asked.has(`${pv.claim.namespace}/${pv.claim.name}`) && !isNewer(candidateOf(pv, indexed), when),
   );
-  const handles = new Set([...survey.volumes, ...(survey.strayed ?? [])].map(({ handle }) => ec2VolumeIdOf(handle)));
-  const chosen = new Set(expected.map((claim) => claim.chosen));
-  const bare = (survey.cloud?.volumes ?? [])
-    .filter((cloud) => !handles.has(cloud.id) && !chosen.has(cloud.id) && !asked.has(ownerOf(cloud) ?? ''))
-    .filter((cloud) => isThere(cloud) && !isNewer({ cloud, attachments: [] }, when));
-  const bareIn = Map.groupBy(bare, ({ madeFor }) => madeFor.namespace);
   const byVolume = Map.groupBy(matches, ({ own }) => own?.pv.name);
   const reserved = new Set(
     [...survey.volumes, ...(survey.strayed ?? [])].flatMap(({ name, claim }) => (claim ? name : [])),
@@ -83,7 +77,6 @@ export function matchVolumes(survey: Survey, expected: readonly ExpectedClaim[],
       ...found,
       ...(unpaired && { claim: { ...found.claim, unpaired: unpaired.filter((name) => !reserved.has(name)) } }),
       free: found.free.filter(({ name }) => !byVolume.has(name)),
-      unaskedDisks: found.own ? [] : (bareIn.get(found.claim.namespace) ?? []),
       unasked: found.own
         ? []
         : unasked.filter(({ name, claim }) => claim?.namespace === found.claim.namespace && !byVolume.has(name)),
@@ -107,7 +100,7 @@ function matchOne(
   survey: Survey,
   indexed: Indexed,
   when: When & Pick<Question, 'asked'>,
-): Omit<Match, 'unasked' | 'unaskedDisks'> {
+): Omit<Match, 'unasked'> {
   const live = indexed.live.get(`${claim.namespace}/${claim.name}`);
   const all = candidatesOf(claim, indexed);
   const candidates = claim.chosen === undefined ? withoutDead(all, live) : all;

@@ -197,15 +197,14 @@ function remnantsOf(
   gone: ReadonlySet<string>,
 ): Leftover[] {
   const isSure = outcome === 'done' || outcome === 'settled-done';
-  const left = (traces.remnants ?? []).filter(({ handle = '' }) => !gone.has(handle));
-  return left.map(({ kind, object, what, handle: _, ...back }) => ({
-    kind,
-    object,
-    what: isSure ? what : `${what} (perhaps: its outcome is unknown)`,
-    step,
-    ...back,
-    ...(back.takeBack !== undefined && { takeBack: inPlace(back.takeBack, endpoint, opened?.target.contexts) }),
-  }));
+  return (traces.remnants ?? []).flatMap(({ what, handle = '', ...rest }) => {
+    const placed = rest.takeBack !== undefined && {
+      takeBack: inPlace(rest.takeBack, endpoint, opened?.target.contexts),
+    };
+    return gone.has(handle)
+      ? []
+      : { ...rest, what: isSure ? what : `${what} (perhaps: its outcome is unknown)`, step, ...placed };
+  });
 }
 
 function unfinished(step: StepState, run: string): Leftover[] {

@@ -12,14 +12,14 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
-import { renamedSetLines, withOwnTemplate } from './earlier-names.ts';
+import { renamedSetLines } from './earlier-names.ts';
 import { unblockLines } from './unblock.ts';
 
 /**
- * What a person may know better about: a size that was changed by hand, tags of a claim that was deleted long ago, nodes that are on their way.
+ * What a person may know better about: a size that was changed by hand, tags of a claim that was deleted long ago, which disk of an earlier name has the last data, nodes that are on their way.
  * Which volume it is, what is on it and who holds it is never overridden. To override `no-volume` is to give the claim up.
  */
-const OVERRIDABLE: ReadonlySet<ProblemCode> = new Set(['size', 'owner', 'no-node', 'failed']);
+const OVERRIDABLE: ReadonlySet<ProblemCode> = new Set(['size', 'owner', 'outdated', 'no-node', 'failed']);
 
 /** One guard a claim and kind of problem; its evidence is all that was found of that kind, numbers and names included. */
 export function guardsOf({ claim, problems, own }: Match): Guard[] {
@@ -121,7 +121,7 @@ export function blocked(
   situation: Situation,
   all: readonly Match[],
 ): Planned {
-  const contested = withOwnTemplate(found).map((match) => ({
+  const contested = found.map((match) => ({
     ...match,
     problems: match.problems.toSorted(hardestFirst),
   }));

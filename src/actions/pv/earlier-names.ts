@@ -1,40 +1,148 @@
+import type { Problem, UnaskedData } from '../../inventory/candidate.ts';
+import { snapshotsOfNamespace } from '../../inventory/disks.ts';
 import type { Match } from '../../inventory/match.ts';
 import { memberEndOf, wordsShared } from '../../inventory/member-names.ts';
-import type { PvFacts } from '../../inventory/persistent-volume.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import { hasUnaskedData, unaskedDataIn } from '../../inventory/unasked-data.ts';
+import type { Situation } from '../../model/action.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
+import { isOnOwnVolume } from './rebind-item.ts';
 
+/** Of earlier names, for one claim. */
 const SHOWN = 2;
 /** More claims make the command too long to read. */
 const AT_ONCE = 12;
 
-/** Upgrades of charts and operators give claims other names: the data is on the volume of the earlier one. The likeliest comes first. */
-export function renamedLines(match: Match): string[] {
-  const earlier = earlierOf(match);
-  const lines = earlier
-    .slice(0, SHOWN)
-    .map(
-      (pv) =>
-        `if it was called ${pv.claim?.name ?? ''} before, whose old volume ${pv.phase === 'Bound' ? 'is there' : 'waits'}: ${choiceOf(match, pv)}`,
-    );
-  const more = earlier.length - SHOWN;
-  if (earlier.length === 0) return bareLines(match);
-  return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
+/** Upgrades of charts and operators give claims other names. This reads what is left under such names, where a claim has no volume, or is to get a chosen one. */
+export async function earlierDataOf(
+  namespace: string,
+  { survey, matches }: { readonly survey: Survey; readonly matches: readonly Match[] },
+  world: ReadWorld,
+  situation: Situation,
+): Promise<UnaskedData[]> {
+  const asking = { namespace, asked: new Set(matches.map(({ claim }) => claim.name)), impactAt: situation.impactAt };
+  const isNeeded = matches.some(lacksVolume) || (matches.some(isToMove) && hasUnaskedData(survey, asking));
+  if (!isNeeded) return [];
+  const snapshots = (await snapshotsOfNamespace(namespace, survey.volumes, world, situation)).map(
+    (one) => one.snapshot,
+  );
+  return unaskedDataIn(survey, snapshots, asking, world);
+}
+
+function lacksVolume({ own, problems }: Match): boolean {
+  return !own && problems.some(({ code }) => code === 'no-volume');
+}
+
+/** `from:` has its own checks. */
+function isToMove(match: Match): boolean {
+  return match.claim.chosen !== undefined && match.claim.from === undefined && !isOnOwnVolume(match);
 }
 
 /**
- * A pod may have a claim for its data and one for its log. Where it had both before, too, each claim is offered only the volume of its own template.
- * That needs the same templates on both sides: between the claims of different pods, a shared word shows nothing.
+ * The same matches, where each claim without a volume knows the earlier data that may be its own. A choice says which name a claim had, and
+ * often no more: so one of data that may be out of date gets a problem.
  */
-export function withOwnTemplate(matches: readonly Match[]): Match[] {
-  const wanted = new Set(matches.map(({ claim }) => claim.name));
+export function withEarlierData(matches: readonly Match[], all: readonly UnaskedData[]): readonly Match[] {
+  if (all.length === 0) return matches;
+  const diskOf = ({ own }: Match): string | undefined => own?.cloud?.id ?? own?.pv.name;
+  const given = new Set(matches.flatMap((match) => [diskOf(match), match.claim.chosen]));
+  const free = all.filter(({ disk, id }) => !given.has(disk) && !given.has(id));
+  const byDisk = new Map(all.flatMap((one) => (one.kind === 'snapshot' ? [] : [[one.disk, one] as const])));
   return matches.map((match) => {
-    const { template, pod } = partsOf(match.claim.name);
-    const earlier = new Set(match.unasked.map(({ claim }) => claim?.name));
-    const isOfOther = (pv: PvFacts): boolean => {
-      const was = partsOf(pv.claim?.name);
-      return was.template !== template && wanted.has(`${was.template}-${pod}`) && earlier.has(`${template}-${was.pod}`);
-    };
-    return match.unasked.some(isOfOther) ? { ...match, unasked: match.unasked.filter((pv) => !isOfOther(pv)) } : match;
+    if (!match.own) return { ...match, earlier: free };
+    const chosen = isToMove(match) ? byDisk.get(diskOf(match) ?? '') : undefined;
+    return chosen?.doubt === undefined
+      ? match
+      : { ...match, problems: [...match.problems, outdated(match, chosen, free)] };
   });
+}
+
+function outdated(match: Match, { was, disk, doubt = '' }: UnaskedData, free: readonly UnaskedData[]): Problem {
+  const { name } = match.claim;
+  return {
+    code: 'outdated',
+    text: `${disk}, which is chosen for ${name}, may not have the last data of claim ${was}: ${doubt}`,
+    next: newestFirst(free.filter((one) => one.was === was)).map((one) => offerOf(match, one)),
+  };
+}
+
+/** The likeliest earlier names come first. Each is shown with all that is left of it: who sees one of two volumes would take it for the only one. */
+export function renamedLines(match: Match): string[] {
+  const names = earlierOf(match);
+  const lines = names.slice(0, SHOWN).flatMap((all) => all.map((one) => offerOf(match, one)));
+  const more = names.length - SHOWN;
+  return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
+}
+
+function offerOf(match: Match, one: UnaskedData): string {
+  const { was, kind, madeAt, cluster, doubt } = one;
+  const made = madeAt === '' ? [] : `${kind === 'snapshot' ? 'taken' : 'made'} ${madeAt.slice(0, 16)}Z`;
+  const facts = [made, cluster ?? [], doubt === undefined ? [] : `BUT ${doubt}`].flat().join('; ');
+  const what = kind === 'snapshot' ? 'of which a snapshot is left' : `whose old ${kind} is there`;
+  return `if it was called ${was} before, ${what}${facts === '' ? '' : ` (${facts})`}: ${choiceOf(match, one)}`;
+}
+
+/** One command for all claims of a set that has another name now. None unless just one volume, without a doubt, fits each claim. */
+export function renamedSetLines(matches: readonly Match[]): string[] {
+  if (matches.length < 2 || matches.length > AT_ONCE) return [];
+  const pairs = matches.flatMap((match) => {
+    const names = earlierOf(match);
+    const ofTemplate = names.filter(([one]) => partsOf(one?.was).template === partsOf(match.claim.name).template);
+    const [one, ...others] = (ofTemplate.length > 0 ? ofTemplate : names).flat();
+    const isOpen =
+      match.problems[0]?.code === 'no-volume' && match.candidates.every((each) => match.setAside.includes(each));
+    const isSure = one && others.length === 0 && one.doubt === undefined && one.kind !== 'snapshot';
+    return isOpen && isSure && isSameMember(match, one) ? [{ match, one }] : [];
+  });
+  const [first] = pairs;
+  if (!first || new Set(pairs.map(({ one }) => one)).size < matches.length) return [];
+  const count = (names: readonly string[]): number => new Set(names.map((name) => name.replace(/-\d+$/, ''))).size;
+  const names = pairs.map(({ match, one }) => ({ now: partsOf(match.claim.name), was: partsOf(one.was) }));
+  // between the claims of different sets, a shared word shows nothing
+  const isOneSet =
+    names.every(({ now, was }) => now.template === was.template) &&
+    count(names.map(({ now }) => now.pod)) + count(names.map(({ was }) => was.pod)) === 2;
+  if (!isOneSet && count(pairs.map(({ one }) => one.was)) > 1) return [];
+  const others = new Set(matches.flatMap((match) => earlierOf(match).map(([one]) => partsOf(one?.was).pod)));
+  const clusters = [...new Set(pairs.flatMap(({ one }) => one.cluster ?? []))].map((one) => ` (${one})`).join('');
+  if (count([...others]) > 1) return [];
+  const choices = pairs.map(({ match, one }) => choiceOf(match, one)).join(' ');
+  return [
+    `if ${first.match.claim.name} was called ${first.one.was}${clusters} before, and the others likewise: ${choices}`,
+  ];
+}
+
+/** By earlier name, the likeliest first. */
+function earlierOf(match: Match): UnaskedData[][] {
+  const { claim, earlier = [] } = match;
+  // the disk of another member has that member's data. So where some have the number of this one, only those count
+  const ofMember = earlier.filter((one) => isSameMember(match, one));
+  const byName = Map.groupBy(ofMember.length > 0 ? ofMember : earlier, ({ was }) => was);
+  const { template } = partsOf(claim.name);
+  // where the same pod had a claim of this template, its other claims have other data, such as its log
+  const isOfOther = (was: string): boolean =>
+    partsOf(was).template !== template && byName.has(`${template}-${partsOf(was).pod}`);
+  // a release with another name changes one word in the middle, and the word for the service stays
+  const by = (likeness: typeof wordsShared, a: string, b: string): number =>
+    likeness(claim.name, b) - likeness(claim.name, a);
+  return [...byName]
+    .filter(([was]) => !isOfOther(was))
+    .toSorted(([a], [b]) => by(wordsShared, a, b) || by(commonStart, a, b))
+    .map(([, all]) => newestFirst(all));
+}
+
+/** Those with a doubt come last. A snapshot that is older than a disk without a doubt is of no use. */
+function newestFirst(all: readonly UnaskedData[]): UnaskedData[] {
+  const hasLater = (one: UnaskedData): boolean =>
+    all.some(
+      ({ kind, madeAt, doubt, cluster }) =>
+        kind !== 'snapshot' && doubt === undefined && cluster === one.cluster && madeAt > one.madeAt,
+    );
+  return all
+    .filter((one) => one.kind !== 'snapshot' || !hasLater(one))
+    .toSorted(
+      (a, b) => Number(a.doubt !== undefined) - Number(b.doubt !== undefined) || b.madeAt.localeCompare(a.madeAt),
+    );
 }
 
 /** A StatefulSet names a claim TEMPLATE-POD. The first word stands for the template. */
@@ -43,59 +151,9 @@ function partsOf(claim = ''): { readonly template: string; readonly pod: string 
   return { template, pod: rest.join('-') };
 }
 
-/** The same where only the disk of the earlier claim is left. */
-function bareLines({ claim, unaskedDisks }: Match): string[] {
+function isSameMember({ claim }: Match, { was }: UnaskedData): boolean {
   const end = memberEndOf(claim.name)?.end;
-  const own = unaskedDisks.filter(({ madeFor: { name = '' } }) => end !== undefined && name.endsWith(end));
-  const disks = mostAlikeFirst(claim.name, own.length > 0 ? own : unaskedDisks, ({ madeFor }) => madeFor.name);
-  // to show only some of many would suggest that the right one is among them
-  return (disks.length > SHOWN ? [] : disks).map(
-    ({ id, madeFor: { name = '' }, clusters }) =>
-      `if it was called ${name} before, whose old disk is there${clusters.map((one) => ` (cluster ${one})`).join('')}: --choose ${claim.namespace}/${claim.name}=${id}`,
-  );
-}
-
-/** One command for all members of a set that has another name now. None unless each has just one old volume with its own number. */
-export function renamedSetLines(matches: readonly Match[]): string[] {
-  const pairs = matches.flatMap((match) => {
-    const [pv, ...others] = earlierOf(match);
-    const isOpen =
-      match.problems[0]?.code === 'no-volume' && match.candidates.every((one) => match.setAside.includes(one));
-    return isOpen && pv && others.length === 0 && isSameMember(match, pv) ? [{ match, pv }] : [];
-  });
-  const [first] = pairs;
-  const isWhole = new Set(pairs.map(({ pv }) => pv)).size === matches.length;
-  if (!first || !isWhole || pairs.length < 2 || pairs.length > AT_ONCE) return [];
-  const count = (names: readonly string[]): number => new Set(names.map((one) => one.replace(ORDINAL, ''))).size;
-  const names = pairs.map(({ match, pv }) => ({ now: partsOf(match.claim.name), was: partsOf(pv.claim?.name) }));
-  const isOneSet =
-    names.every(({ now, was }) => now.template === was.template) &&
-    count(names.map(({ now }) => now.pod)) + count(names.map(({ was }) => was.pod)) === 2;
-  if (!isOneSet && count(pairs.map(({ pv }) => pv.claim?.name ?? '')) > 1) return [];
-  const choices = pairs.map(({ match, pv }) => choiceOf(match, pv)).join(' ');
-  return [
-    `if ${first.match.claim.name} was called ${first.pv.claim?.name ?? ''} before, and the others likewise: ${choices}`,
-  ];
-}
-
-const ORDINAL = /-\d+$/;
-
-/** The disk of another member has that member's data. So where some have the number of this one, only those count. */
-function earlierOf(match: Match): PvFacts[] {
-  const own = match.unasked.filter((pv) => isSameMember(match, pv));
-  return mostAlikeFirst(match.claim.name, own.length > 0 ? own : match.unasked, (pv) => pv.claim?.name);
-}
-
-/** A release with another name changes one word in the middle, and the word for the service stays. */
-function mostAlikeFirst<T>(claim: string, all: readonly T[], nameOf: (one: T) => string | undefined): T[] {
-  const by = (likeness: typeof wordsShared, a: T, b: T): number =>
-    likeness(claim, nameOf(b) ?? '') - likeness(claim, nameOf(a) ?? '');
-  return all.toSorted((a, b) => by(wordsShared, a, b) || by(commonStart, a, b));
-}
-
-function isSameMember({ claim }: Match, pv: PvFacts): boolean {
-  const end = memberEndOf(claim.name)?.end;
-  return end !== undefined && pv.claim?.name.endsWith(end) === true;
+  return end !== undefined && was.endsWith(end);
 }
 
 function commonStart(one: string, other: string): number {
@@ -104,6 +162,6 @@ function commonStart(one: string, other: string): number {
   return length;
 }
 
-function choiceOf({ claim }: Match, pv: PvFacts): string {
-  return `--choose ${claim.namespace}/${claim.name}=${pv.name}`;
+function choiceOf({ claim }: Match, { id }: UnaskedData): string {
+  return `--choose ${claim.namespace}/${claim.name}=${id}`;
 }

@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { counted } from '../../model/counted.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
@@ -13,7 +12,7 @@ import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-wo
 import { mindOf, warnsOfBlocks } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
-import type { ExpectedClaim, Problem } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, Problem, UnaskedData } from '../../inventory/candidate.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
 import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
@@ -54,48 +53,22 @@ import { refusedDeletions } from './refused-deletions.ts';
 import { givenUpText, unheardChoices, unnamedText, wrongChoice } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { dumpedMembers } from './dumped-members.ts';
+import { earlierDataOf, withEarlierData } from './earlier-names.ts';
 import { earlierUsers } from './earlier-users.ts';
 import { pinnedText } from './pinned-names.ts';
+import { type RebindInput as Input, rebindInput as input } from './rebind-input.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { boundText, whyRebind, youngText } from './rebind-texts.ts';
 import { unplacedText } from './unplaced-pods.ts';
-import { isWhole, SAYS_WHICH, saysWhich, wantedClaims, wantedInput } from './wanted-claims.ts';
+import { isWhole, wantedClaims } from './wanted-claims.ts';
 import { withoutClaims } from './without-claims.ts';
-
-const input = z
-  .strictObject({
-    ...wantedInput.shape,
-    choose: wantedInput.shape.choose.describe(
-      'Where two volumes answer to one claim: the claim and the one that is right (EC2 id or PV name). Where nobody can tell which member of a database was its primary: the database and that member',
-    ),
-    from: z
-      .record(z.string(), z.string().regex(/^(?:[^/]+\/)?[^/]+$/))
-      .optional()
-      .describe(
-        'Claims that had another name or namespace: each gets the volume of that claim, once it is deleted: {files: old-shop/uploads}. Add `ebs/note-claim` after it, or the tags of the disk still name the old claim',
-      ),
-    newClaims: z
-      .enum(['ask', 'replace'])
-      .default('ask')
-      .describe(
-        'Claims that were made again too early, on new volumes. replace: stop their StatefulSets, delete the claim, keep its new volume, bind the old one, start again; needs a budget for PersistentVolumeClaim, a gate and --incident-start',
-      ),
-    members: z
-      .enum(['start', 'leave-stopped'])
-      .default('start')
-      .describe(
-        'What becomes of the StatefulSets that it stopped. leave-stopped: they wait with no members, what they had noted on them, for kube/start',
-      ),
-  })
-  .refine(saysWhich, SAYS_WHICH);
-
-type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
   /** Of `expected` in `survey`. For 10,000 claims they take some 20 MB, so they are made once. */
   readonly matches: readonly Match[];
+  readonly earlier: readonly UnaskedData[];
   readonly namespace?: NamespaceFacts;
   readonly unclear?: Moved['unclear'];
   /** All claims of the step, in order, also when only some were looked at. */
@@ -204,6 +177,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     uses: await usesOfDisks(mounted, around, world.kube(endpoint), world.cloud),
     expected,
     matches,
+    earlier: only ? [] : await earlierDataOf(given.namespace, { survey: seen, matches }, world, situation),
     ...(unclear && { unclear }),
     isDescribed: objects.some((object) => namespaceOf(object) === given.namespace),
     all,
@@ -250,7 +224,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
   const leaves = namespace?.terminating === true;
   const workloads = leaves ? NO_WORKLOADS : seen.workloads;
   const matched = leaves ? matchVolumes(leaving(survey), expected, whenOf(given, situation)) : seen.matches;
-  const all = withOldMembers(matched, seen.databases).map((match) => {
+  const all = withOldMembers(withEarlierData(matched, seen.earlier), seen.databases).map((match) => {
     const problems = [
       ...(seen.writers?.get(match.claim.name) ?? []),
       ...match.problems,

@@ -112,6 +112,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
   },
   'cannot-see-volume': () => ['give the target a region: repeat its "drctl target add" with --region'],
   owner: volumeLine,
+  outdated: volumeLine,
   size: sizeLines,
   zone: (match) => [...volumeLine(match), ...remakeLines(match, 'if it is the right disk', 'zone')],
   'no-node': nodeLines,
@@ -284,8 +285,9 @@ export function unblockLines(
   // the other lines would offer a volume that the person has just decided against
   if (claim.chosen?.startsWith('snap-') && !candidates.some((one) => isNamed(one, claim.chosen)))
     return [
-      `see whether ${claim.chosen} is there, is complete, and has no tags of another claim: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
-      'a step with ebs/restore, as in namespace-deleted and cluster-lost, makes the disk only if the tags name no other claim',
+      `see whether ${claim.chosen} is there, is complete, and has no tags of another claim or cluster: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', claim.chosen])}`,
+      'a step with ebs/restore, as in namespace-deleted and cluster-lost, makes the disk only if the tags name no other claim, and no other cluster',
+      wrongChoiceLine(match),
       ...makeDiskLines(claim.chosen, candidates.find(({ cloud }) => cloud)?.cloud?.zone),
       `then name that disk: --choose ${claim.namespace}/${claim.name}=VOLUME`,
     ];

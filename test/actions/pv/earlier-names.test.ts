@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest';
+import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
+import { pvRebind } from '../../../src/actions/pv/rebind.ts';
+import type { Override, Planned, Situation } from '../../../src/model/action.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
+import { ec2Snapshot, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
+import type { Still } from '../../inventory/still-world.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const impactAt = '2026-11-20T10:00:00Z';
+const [SPRING, SUMMER, AUTUMN] = ['2026-03-01T00:00:00Z', '2026-07-01T00:00:00Z', '2026-10-01T00:00:00Z'];
+const OLD = 'data-old-0';
+const { tags } = ec2VolumeFor('vol-any', OLD);
+
+function released(since = impactAt): KubeObject {
+  const pv = pvObject({ name: 'pv-old', handle: 'vol-old', claim: `shop/${OLD}` });
+  return { ...pv, status: { phase: 'Released', lastPhaseTransitionTime: since } };
+}
+
+const disk = ec2VolumeFor('vol-old', OLD, { createTime: SPRING });
+const later = ec2VolumeFor('vol-later', OLD, { createTime: SUMMER });
+
+function plan(still: Still, situation: Partial<Situation> = {}): Promise<Planned> {
+  const objects = [namespaceObject(), nodeObject(), ...(still.objects ?? [released()])];
+  const world = { volumes: [disk], ...still, objects };
+  return planIn(pvRebind, { namespace: 'shop', claims: ['data-new-0'] }, world, { impactAt, ...situation });
+}
+
+const offers = async (still: Still): Promise<string[]> =>
+  blockedBecause(await plan(still))
+    .split('\n')
+    .filter((line) => line.startsWith('if it was called'));
+
+const choosing = { choices: { 'shop/data-new-0': 'pv-old' } };
+
+describe.each<[string, Still, string]>([
+  ['had a later disk', { volumes: [disk, later] }, 'vol-later is a later volume'],
+  [
+    'left a snapshot of a later disk',
+    {
+      objects: [released('2026-11-20T09:50:00Z')],
+      snapshots: [ec2Snapshot('snap-1', 'vol-gone', { startTime: AUTUMN, tags })],
+    },
+    'snap-1 is of a later disk',
+  ],
+  ['let go of it long ago', { objects: [released(SUMMER)] }, 'no claim since 2026-07-01'],
+  [
+    'may have moved to a copy',
+    {
+      objects: [released('2026-11-20T09:50:00Z')],
+      volumes: [disk, { ...later, id: 'vol-copy', snapshotId: 'snap-1', tags: {} }],
+      snapshots: [ec2Snapshot('snap-1', 'vol-old', { startTime: SUMMER, tags })],
+    },
+    'copied to vol-copy',
+  ],
+])('the volume of an earlier name that %s', (_, still, doubt) => {
+  it('is offered last, and with that doubt', async () => {
+    expect((await offers(still)).at(-1)).toMatch(new RegExp(`BUT .*${doubt}.*=pv-old$`));
+  });
+
+  it('goes to the claim only after an override', async () => {
+    const planned = await plan(still, choosing);
+    expect(blockedBecause(planned)).toContain(doubt);
+    const [guard] = planned.effect === 'blocked' ? (planned.guards ?? []) : [];
+    const overrides = [{ guard: 'outdated:shop/data-new-0', evidence: guard?.evidence }] as Override[];
+    expect((await plan(still, { ...choosing, overrides })).effect).toBe('changes');
+  });
+});
+
+it('the only volume of an earlier name needs no override', async () => {
+  expect((await plan({}, choosing)).effect).toBe('changes');
+});
+
+it('the snapshots that a run has just taken cast no doubt on the latest disk', async () => {
+  const snapshots = [disk, later].map(({ id }) => ec2Snapshot(`snap-${id}`, id, { tags }));
+  const [first] = await offers({ volumes: [disk, later], snapshots });
+  expect(first).toMatch(/\(made 2026-07-01T00:00Z\): --choose shop\/data-new-0=vol-later$/);
+});
+
+it('a volume whose disk is gone is not offered, and its newest snapshot is', async () => {
+  const snapshots = [SUMMER, AUTUMN].map((startTime, at) => ec2Snapshot(`snap-${at}`, 'vol-old', { startTime, tags }));
+  expect(await offers({ volumes: [], snapshots })).toEqual([expect.stringMatching(/snapshot is left.*=snap-1$/)]);
+});
+
+it('the log of a pod is not offered for its data, where only the log has a PersistentVolume', async () => {
+  const objects = [pvObject({ name: 'pv-wal', handle: 'vol-wal', claim: 'shop/wal-old-0' })];
+  const volumes = [disk, ec2VolumeFor('vol-wal', 'wal-old-0', { createTime: SPRING })];
+  expect(await offers({ objects, volumes })).toEqual([expect.stringMatching(/=vol-old$/)]);
+});
+
+it('ebs/detach takes a copy beside the disk of its claim from a stopped machine only once it is chosen', async () => {
+  const ours = { KubernetesCluster: 'prod' };
+  const attachments = [{ instance: 'i-1', state: 'attached' }];
+  const volumes = [
+    ec2VolumeFor('vol-0', 'db', {}, ours),
+    ec2VolumeFor('vol-copy', 'db', { snapshotId: 'snap-1', attachments }, ours),
+  ];
+  const world = { objects: [pvObject({ claim: 'shop/db', handle: 'vol-0' })], volumes, machines: { 'i-1': 'stopped' } };
+  const effect = async (choices = {}) =>
+    (
+      await planIn(ebsDetach, { namespace: 'shop' }, world, {
+        choices,
+        cluster: { uid: 'u', servers: [], hasArgocd: true, lost: ['prod'] },
+      })
+    ).effect;
+  expect([await effect(), await effect({ 'shop/db': 'vol-copy' })]).toEqual(['satisfied', 'changes']);
+});
