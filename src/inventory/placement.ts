@@ -28,7 +28,8 @@ export function zoneProblems({ pv, cloud }: OwnVolume, { nodes }: Survey): Probl
   if (closed)
     return [{ code: 'no-node', text: `${closed.name}, the node in zone ${zone} of ${pv.name}, takes no pods: kubectl uncordon ${closed.name}` }]; // prettier-ignore
   const there = [...new Set(nodes.flatMap((node) => (node.usable ? (node.zone ?? []) : [])))].toSorted();
-  const elsewhere = there.length === 0 ? 'no zone has one' : `there are some in ${there.join(', ')}`;
+  const none = nodes.some(({ usable }) => usable) ? 'no Ready node has the label of its zone' : 'no zone has one';
+  const elsewhere = there.length === 0 ? none : `there are some in ${there.join(', ')}`;
   return [{ code: 'no-node', text: `no Ready node in zone ${zone} of ${pv.name}; ${elsewhere}` }];
 }
 

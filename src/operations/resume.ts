@@ -143,7 +143,7 @@ function assertNewImpact(run: string, opened: RunOpened, { impactAt }: GivenImpa
       nextSteps: [
         'leave --incident-start out; which volume is right, --choose says',
         `or end this run: drctl abort ${run} --because REASON`,
-        `then begin anew. Add each --param that this run had: drctl run ${opened.runbook.name} --target ${opened.target.name} --incident-start TIME`,
+        `then begin anew, with the name or the file of runbook ${opened.runbook.name}, and each --param that this run had: drctl run RUNBOOK --target ${opened.target.name} --incident-start TIME`,
       ],
     },
   );
@@ -156,7 +156,7 @@ function assertRestores(run: string, runbook: Runbook, { steps, opened }: RunSta
   throw new DrctlError('BadChoice', 'user', '--backup comes too late: this run has left its restore out', {
     nextSteps: [
       `end this run: drctl abort ${shortRun(run)} --because REASON`,
-      `then begin anew. Add each --param that this run had: drctl run ${runbook.name} --target ${opened?.target.name ?? ''} --backup NAME`,
+      `then begin anew, with the name or the file of runbook ${runbook.name}, and each --param that this run had: drctl run RUNBOOK --target ${opened?.target.name ?? ''} --backup NAME`,
     ],
   });
 }

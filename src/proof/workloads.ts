@@ -193,7 +193,10 @@ function reasonOf(pod: KubeObject, conditions: readonly unknown[]): string {
     const said = textAt(one, 'message') ?? textAt(one, 'reason');
     if (said !== undefined) return said;
   }
-  return textAt(pod, 'status', 'message') ?? `it is ${textAt(pod, 'status', 'phase') ?? 'not begun'}`;
+  const phase = textAt(pod, 'status', 'phase') ?? 'not begun';
+  return (
+    textAt(pod, 'status', 'message') ?? `it is ${phase}${phase === 'Running' ? ', and a container is not ready' : ''}`
+  );
 }
 
 /** `manifests` say what there should be, and how many pods: one that somebody has stopped wants none, and looks well. */

@@ -19,7 +19,7 @@ export function alreadyThere(
       because: `claim ${untouched.join(', ')} is there since before the disaster, and Velero restores no data into a claim that is there: this step has brought nothing back`,
       next: [
         'if what is on it is right, leave this step out',
-        'if other members have lost their claims, on EBS: abort this run, and start the runbook namespace-deleted',
+        'if its disk is gone, or other members have lost their claims, on EBS: abort this run, and start the runbook namespace-deleted',
         `if it is to go back to a backup: keep the volume (pv/retain), stop its pods, and delete the claim: kubectl delete pvc -n ${given.namespace} ${untouched.join(' ')}`,
         'then name the backup: --backup NAME',
       ],

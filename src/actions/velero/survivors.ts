@@ -114,7 +114,7 @@ export function dyingWith(what: string, survivors: readonly PvFacts[]): Planned 
   };
 }
 
-/** Of the volumes that are no survivors, those whose disk is gone and whose object nobody will remove. */
+/** Of the volumes that are no survivors, those whose disk is gone and whose object may stay: it is kept, or a finalizer may hold it. */
 export async function hollowAmong(
   volumes: readonly PvFacts[],
   survivors: readonly PvFacts[],
@@ -123,7 +123,7 @@ export async function hollowAmong(
   const surviving = new Set(survivors.map(({ name }) => name));
   const staying = volumes.filter(
     ({ name, phase, policy, terminating }) =>
-      !surviving.has(name) && phase !== 'Bound' && policy === 'Retain' && !terminating,
+      !surviving.has(name) && phase !== 'Bound' && (policy === 'Retain' || terminating),
   );
   const known = await knownVolumes(staying, world);
   return staying.filter(({ handle }) => known !== undefined && isGone(known.get(ec2VolumeIdOf(handle) ?? '')));
@@ -139,12 +139,22 @@ export function withoutDisks(
   evidence: Evidence,
 ): Planned | undefined {
   const ids = new Set(copied?.values());
-  const names = hollow.flatMap(({ name, handle }) => (ids.has(ec2VolumeIdOf(handle) ?? '') ? name : []));
-  if (names.length === 0) return undefined;
+  const left = hollow.filter(({ handle }) => ids.has(ec2VolumeIdOf(handle) ?? ''));
+  if (left.length === 0) return undefined;
+  const namesOf = (isLeaving: boolean): string =>
+    left.flatMap(({ name, terminating }) => (terminating === isLeaving ? name : [])).join(' ');
+  const [leaving, staying] = [namesOf(true), namesOf(false)];
   return {
     effect: 'blocked',
-    because: `EC2 no longer has the disk of ${counted(names.length, 'PersistentVolume')}. Velero cannot restore a claim while its PersistentVolume is left`,
-    next: [`remove what is left, and resume: kubectl delete pv ${names.join(' ')}`],
+    because: `EC2 no longer has the disk of ${counted(left.length, 'PersistentVolume')}. Velero cannot restore a claim while its PersistentVolume is left`,
+    next: [
+      ...(staying === '' ? [] : [`remove what is left, and resume: kubectl delete pv ${staying}`]),
+      ...(leaving === ''
+        ? []
+        : [
+            `${leaving} is being deleted. Resume once it is gone. If it stays, see which finalizer holds it: kubectl describe pv ${leaving}`,
+          ]),
+    ],
     evidence: [evidence],
   };
 }

@@ -236,10 +236,15 @@ export function plannedStepOf(look: Look, out: PlanContext): PlannedStep {
 /** An action knows neither its step nor how the target is called on the command line, and a person may paste it where another context is current. */
 export function asTyped(next: string, { at }: Step, id: string, out: PlanContext): string {
   const text = inPlace(withVolumesFlags(next.replace(' STEP ', ` ${quoted(id)} `), out), at, out.contexts);
-  const run = out.run === undefined ? 'RUN' : shortRun(out.run);
+  const abort = `drctl abort ${out.run === undefined ? 'RUN' : shortRun(out.run)}`;
+  // a run is told its incident start only once
+  const anew = `. That needs a new run, with --incident-start TIME. End this one first: ${abort} --because REASON`;
   return text
     .replace(RIGHTS_COMMAND, (found) => out.rightsCommand ?? found)
-    .replace('drctl abort RUN', `drctl abort ${run}`);
+    .replace('drctl abort RUN', abort)
+    .replace(/: --incident-start TIME$/, (found) =>
+      out.run === undefined || out.impactAt === undefined ? found : anew,
+    );
 }
 
 /** What an action establishes that keeps data from harm, or harm from data. */
