@@ -139,6 +139,8 @@ export interface UnaskedData {
   /** RFC 3339. */
   readonly madeAt: string;
   readonly cluster?: string | undefined;
+  /** That claim is still Bound to it. */
+  readonly isHeld?: boolean;
   /** Why it may not have the last data of that claim, as one phrase. */
   readonly doubt?: string | undefined;
 }

@@ -3,10 +3,10 @@ import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import type { UnaskedData } from './candidate.ts';
 import { clusterText } from './cluster-note.ts';
 import { isThere } from './disks.ts';
-import { isMadeAfter, isReleasedSince, LATELY } from './lately.ts';
-import { laterThanDisks } from './later-life.ts';
+import { isMadeAfter, isReleasedSince, LATELY, mayBeGivenUp } from './lately.ts';
 import { isNewer } from './new-volumes.ts';
 import type { PvFacts } from './persistent-volume.ts';
+import { isProvisioned } from './provisioned.ts';
 import { rivalsOf } from './rivals.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
@@ -20,7 +20,7 @@ interface Asking {
 }
 
 /**
- * All that is left of such claims from before the incident start, each with the doubts that `drctl volumes` has of it. `snapshots` are those of the namespace.
+ * All that is left of claims that nothing asks for, each with its doubt. A disk that EC2 has made empty since the incident start is left out. `snapshots` are those of the namespace.
  * Of a disk that is gone, its newest snapshot counts. Throws CannotSee.
  */
 export async function unaskedDataIn(
@@ -42,28 +42,47 @@ export async function unaskedDataIn(
   // disks that are there are compared by their own age: this run has just taken a snapshot of each
   const there = new Set(survey.cloud?.volumes.filter(isThere).map(({ id }) => id));
   const ofGone = snapshots.filter(({ volumeId }) => !there.has(volumeId));
-  const later = laterThanDisks(seen, ofGone, { impactAt, copies: new Set() });
-  const found = left.map(({ was, pv, cloud }): UnaskedData => {
-    const disk = cloud?.id ?? pv?.name ?? '';
-    const snapshot = later.get(disk);
-    const doubt = rivals?.get(disk) ?? (snapshot && `${snapshot.id} is of a later disk`) ?? idleText(pv, impactAt);
-    const madeAt = cloud?.createTime ?? pv?.createdAt ?? '';
-    return {
-      was,
-      kind: pv ? 'volume' : 'disk',
-      id: pv?.name ?? disk,
-      disk,
-      madeAt,
-      cluster: clusterText(cloud),
-      doubt,
-    };
+  const copies = lastSnapshots(ofGone, asking);
+  const [copiesOf, volumesOf] = [Map.groupBy(copies, ({ was }) => was), Map.groupBy(left, ({ was }) => was)];
+  const found = left.map((one): UnaskedData => {
+    const { was, pv, cloud } = one;
+    const others = (volumesOf.get(was) ?? []).filter((other) => other !== one);
+    const doubt = rivals?.get(diskOf(one)) ?? doubtOf(one, others, copiesOf.get(was) ?? [], impactAt);
+    const [kind, id] = pv ? (['volume', pv.name] as const) : (['disk', diskOf(one)] as const);
+    const facts = { madeAt: madeAtOf(one), cluster: clusterText(cloud), isHeld: pv?.phase === 'Bound' };
+    return { was, kind, id, disk: diskOf(one), doubt, ...facts };
   });
-  const byClaim = Map.groupBy(found, ({ was }) => was);
-  const withLater = found.map((one) => {
-    const next = byClaim.get(one.was)?.find(({ madeAt }) => Date.parse(madeAt) > Date.parse(one.madeAt));
-    return { ...one, doubt: one.doubt ?? (next && `${next.disk} is a later volume of that claim`) };
-  });
-  return [...withLater, ...lastSnapshots(ofGone, asking)];
+  return [...found, ...copies];
+}
+
+/** The volume that the claim had when the disaster began is its last one. Only where none shows that, age tells. */
+function doubtOf(
+  one: Left,
+  others: readonly Left[],
+  copies: readonly UnaskedData[],
+  impactAt: string | undefined,
+): string | undefined {
+  const isYoung = ({ pv, cloud }: Left): boolean => !cloud && isMadeAfter(pv?.createdAt, impactAt);
+  const wasInUse = ({ pv }: Left): boolean =>
+    (pv?.phase === 'Bound' || pv?.phase === 'Released') &&
+    !mayBeGivenUp(pv, impactAt) &&
+    !isMadeAfter(pv.createdAt, impactAt);
+  if (one.pv && isYoung(one) && isProvisioned(one.pv)) return 'it was made after the incident start, and may be empty';
+  const used = others.filter(wasInUse);
+  if (!wasInUse(one) && used[0]) return `${diskOf(used[0])} was in use when the disaster began`;
+  const isLater = (time: string): boolean => Date.parse(time) > Date.parse(madeAtOf(one));
+  const later = (wasInUse(one) ? used : others).find((other) => !isYoung(other) && isLater(madeAtOf(other)));
+  if (later) return `${diskOf(later)} is a later volume of that claim`;
+  const copy = wasInUse(one) ? undefined : copies.find(({ madeAt }) => isLater(madeAt));
+  return copy ? `${copy.id} is of another disk of that claim, and may have later data` : idleText(one.pv, impactAt);
+}
+
+function diskOf({ pv, cloud }: Left): string {
+  return cloud?.id ?? pv?.name ?? '';
+}
+
+function madeAtOf({ pv, cloud }: Left): string {
+  return cloud?.createTime ?? pv?.createdAt ?? '';
 }
 
 /** Whether there is anything to look at, without the snapshots. */
@@ -87,12 +106,7 @@ function leftIn({ volumes, cloud: seen }: Survey, asking: Asking): Left[] {
     if (was === undefined || isGone) return [];
     return isNewer({ pv, attachments: [], ...(cloud && { cloud }) }, when) ? [] : [{ was, pv, cloud }];
   });
-  // a volume that only waits for an asked claim may have been made for it a moment ago, after a choice
-  const taken = new Set(
-    volumes.flatMap(({ claim, phase, handle }) =>
-      unaskedName(claim, asking) === undefined && ['Available', 'Pending'].includes(phase) ? [] : ec2VolumeIdOf(handle),
-    ),
-  );
+  const taken = new Set(volumes.map(({ handle }) => ec2VolumeIdOf(handle)));
   const ofDisks = [...disks.values()].flatMap((cloud): Left[] => {
     const was = unaskedName(claimIn(cloud), asking);
     return was === undefined || taken.has(cloud.id) || isNewer({ cloud, attachments: [] }, when)
@@ -112,21 +126,28 @@ function idleText(pv: PvFacts | undefined, impactAt: string | undefined): string
   return isRecent ? undefined : `it has had no claim since ${pv.phaseSince?.slice(0, 16) ?? '?'}Z`;
 }
 
+/** Of each disk the newest. The time of a snapshot does not say when its disk was last used. */
 function lastSnapshots(snapshots: readonly CloudSnapshot[], asking: Asking): UnaskedData[] {
   const usable = snapshots
-    .filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, asking.impactAt))
+    .filter(({ state }) => state === 'completed')
     .toSorted((a, b) => a.startTime.localeCompare(b.startTime));
-  const newest = new Map(usable.map((one) => [unaskedName(claimIn(one), asking), one]));
-  return [...newest].flatMap(([was, one]) =>
-    was === undefined
-      ? []
-      : {
-          was,
-          kind: 'snapshot' as const,
-          id: one.id,
-          disk: one.volumeId,
-          madeAt: one.startTime,
-          cluster: clusterText(one),
-        },
-  );
+  return [...Map.groupBy(usable, (one) => unaskedName(claimIn(one), asking))].flatMap(([was, ofClaim]) => {
+    const disks = [...Map.groupBy(ofClaim, ({ volumeId }) => volumeId).values()];
+    const several = disks.length > 1 ? `snapshots of ${disks.length} disks of that claim are left` : undefined;
+    return disks.flatMap((all): UnaskedData | [] => {
+      const last = all.at(-1);
+      if (was === undefined || !last) return [];
+      const isYoung = isMadeAfter(all[0]?.startTime, asking.impactAt);
+      const doubt = isYoung ? 'it was taken after the incident start, perhaps of a new, empty disk' : several;
+      return {
+        was,
+        kind: 'snapshot',
+        id: last.id,
+        disk: last.volumeId,
+        madeAt: last.startTime,
+        cluster: clusterText(last),
+        doubt,
+      };
+    });
+  });
 }

@@ -74,11 +74,14 @@ export function renamedLines(match: Match): string[] {
   return more > 0 ? [...lines, `${more} more could be right: drctl volumes`] : lines;
 }
 
+/** It may be the claim of another application, which runs on it. */
+const HELD = 'that claim is still there, and may be in use';
+
 function offerOf(match: Match, one: UnaskedData): string {
-  const { was, kind, madeAt, cluster, doubt } = one;
+  const { was, kind, madeAt, cluster, doubt, isHeld } = one;
   const made = madeAt === '' ? [] : `${kind === 'snapshot' ? 'taken' : 'made'} ${madeAt.slice(0, 16)}Z`;
-  const facts = [made, cluster ?? [], doubt === undefined ? [] : `BUT ${doubt}`].flat().join('; ');
-  const what = kind === 'snapshot' ? 'of which a snapshot is left' : `whose old ${kind} is there`;
+  const facts = [made, cluster ?? [], isHeld ? HELD : [], doubt === undefined ? [] : `BUT ${doubt}`].flat().join('; ');
+  const what = kind === 'snapshot' ? 'of which a snapshot is left' : `whose ${kind} is there`;
   return `if it was called ${was} before, ${what}${facts === '' ? '' : ` (${facts})`}: ${choiceOf(match, one)}`;
 }
 
@@ -104,20 +107,23 @@ export function renamedSetLines(matches: readonly Match[]): string[] {
     count(names.map(({ now }) => now.pod)) + count(names.map(({ was }) => was.pod)) === 2;
   if (!isOneSet && count(pairs.map(({ one }) => one.was)) > 1) return [];
   const others = new Set(matches.flatMap((match) => earlierOf(match).map(([one]) => partsOf(one?.was).pod)));
-  const clusters = [...new Set(pairs.flatMap(({ one }) => one.cluster ?? []))].map((one) => ` (${one})`).join('');
+  const facts = [...new Set(pairs.flatMap(({ one }) => [one.cluster ?? [], one.isHeld ? HELD : []].flat()))]
+    .map((one) => ` (${one})`)
+    .join('');
   if (count([...others]) > 1) return [];
   const choices = pairs.map(({ match, one }) => choiceOf(match, one)).join(' ');
   return [
-    `if ${first.match.claim.name} was called ${first.one.was}${clusters} before, and the others likewise: ${choices}`,
+    `if ${first.match.claim.name} was called ${first.one.was}${facts} before, and the others likewise: ${choices}`,
   ];
 }
 
 /** By earlier name, the likeliest first. */
 function earlierOf(match: Match): UnaskedData[][] {
   const { claim, earlier = [] } = match;
-  // the disk of another member has that member's data. So where some have the number of this one, only those count
-  const ofMember = earlier.filter((one) => isSameMember(match, one));
-  const byName = Map.groupBy(ofMember.length > 0 ? ofMember : earlier, ({ was }) => was);
+  // the disk of another member has that member's data. So where some have the number of this one, no other number counts
+  const hasOwn = earlier.some((one) => isSameMember(match, one));
+  const fitting = earlier.filter((one) => !hasOwn || isSameMember(match, one) || !memberEndOf(one.was));
+  const byName = Map.groupBy(fitting, ({ was }) => was);
   const { template } = partsOf(claim.name);
   // where the same pod had a claim of this template, its other claims have other data, such as its log
   const isOfOther = (was: string): boolean =>

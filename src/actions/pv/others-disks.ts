@@ -1,4 +1,4 @@
-import type { ExpectedClaim, Problem } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, Problem, UnaskedData } from '../../inventory/candidate.ts';
 import { isRestoredCopy } from '../../inventory/file-restores.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -10,23 +10,30 @@ import { digestOf } from '../../model/digest.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { guardsOf } from './blocked-claims.ts';
+import { withEarlierData } from './earlier-names.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 import type { Found } from './rebuild-table.ts';
 
 /**
  * A pasted id may be that of another application's disk. A claim that is Pending takes a new PersistentVolume at once, and a choice
- * cannot be taken back after that. So the guard `owner` of pv/rebind stands here too. One override passes both.
+ * cannot be taken back after that. So the guards `owner` and `outdated` of pv/rebind stand here too. One override is enough.
  */
-export function blockedByOwner(found: readonly Found[], situation: Situation): Planned | undefined {
-  const open = found.flatMap(({ match, bare: { disk, dump }, made }): Match | [] => {
+export function blockedByOwner(
+  found: readonly Found[],
+  earlier: readonly UnaskedData[],
+  situation: Situation,
+): Planned | undefined {
+  const judged = found.flatMap(({ match, bare: { disk, dump }, made }): Match | [] => {
     if (match.claim.chosen === undefined || typeof made === 'string') return [];
     const own = { pv: pvFactsOf(made), attachments: [], ...(disk && { cloud: disk }) };
     const byTags = disk ? ownerProblems(match.claim, own, disk.id) : [];
     const problems =
       byTags.length > 0 || disk?.madeFor.namespace !== undefined ? byTags : dumpProblems(match.claim, dump);
-    const judged = { ...match, own, problems };
-    return guardsOf(judged).some((guard) => !isOverridden(guard, situation)) ? judged : [];
+    return { ...match, own, problems };
   });
+  const open = withEarlierData(judged, earlier).filter((one) =>
+    guardsOf(one).some((guard) => !isOverridden(guard, situation)),
+  );
   const [first, ...more] = open;
   if (!first) return undefined;
   const { namespace, name, chosen = '' } = first.claim;
@@ -34,6 +41,7 @@ export function blockedByOwner(found: readonly Found[], situation: Situation): P
     effect: 'blocked',
     because: `${first.problems[0]?.text ?? ''}${more.length > 0 ? ` (and ${more.length} more)` : ''}`,
     next: [
+      ...(first.problems[0]?.next ?? []),
       ...(first.own?.cloud ? [`look: aws ec2 describe-volumes --volume-ids ${first.own.cloud.id}`] : []),
       `if ${chosen} is the wrong choice for ${name}, take it back: --choose ${namespace}/${name}=`,
     ],

@@ -1,5 +1,5 @@
 import { createObject } from '../../changes/index.ts';
-import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, UnaskedData } from '../../inventory/candidate.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
@@ -57,6 +57,7 @@ import {
 import { askAboutOtherCluster, copiedClaims, passedDisksText, taggedClaims } from './other-clusters.ts';
 import { askAboutPassedMember } from './passed-members.ts';
 import { diskIn, evidenceOf, type Found } from './rebuild-table.ts';
+import { earlierDataOf } from './earlier-names.ts';
 import { askAboutCopy } from './replaced-disks.ts';
 import {
   claimsBeside,
@@ -106,6 +107,8 @@ interface Seen {
   readonly uses: ReadonlyMap<string, string>;
   /** Only where all claims were looked at, and a person has chosen for one. */
   readonly origins?: Origins;
+  /** Only then, too: what is left under earlier names. */
+  readonly unasked: readonly UnaskedData[];
 }
 
 /**
@@ -168,6 +171,9 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const isChosen = !only && claims.some(({ chosen }) => chosen !== undefined);
   return {
     ...(isChosen && { origins: await originsOf(seen.cloud?.volumes ?? [], world.cloud, situation.impactAt) }),
+    unasked: isChosen
+      ? await earlierDataOf(given.namespace, { survey: seen, matches: matchVolumes(seen, claims) }, world, situation)
+      : [],
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
     dumped,
@@ -240,7 +246,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const stop =
     blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation) ??
     blockedByNote(found, seen.survey, situation) ??
-    blockedByOwner(found, situation) ??
+    blockedByOwner(found, seen.unasked, situation) ??
     blockedByProtector(found.map(diskIn), situation) ??
     blockedByFormat(mountsToMake(found), seen.uses, situation);
   if (stop) return stop;

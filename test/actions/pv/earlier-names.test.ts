@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ebsDetach } from '../../../src/actions/ebs/detach.ts';
+import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import type { Override, Planned, Situation } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
@@ -34,14 +35,18 @@ const offers = async (still: Still): Promise<string[]> =>
 const choosing = { choices: { 'shop/data-new-0': 'pv-old' } };
 
 describe.each<[string, Still, string]>([
-  ['had a later disk', { volumes: [disk, later] }, 'vol-later is a later volume'],
+  [
+    'had a later disk',
+    { objects: [released('2026-11-20T09:50:00Z')], volumes: [disk, later] },
+    'vol-later is a later volume',
+  ],
   [
     'left a snapshot of a later disk',
     {
       objects: [released('2026-11-20T09:50:00Z')],
       snapshots: [ec2Snapshot('snap-1', 'vol-gone', { startTime: AUTUMN, tags })],
     },
-    'snap-1 is of a later disk',
+    'snap-1 is of another disk',
   ],
   ['let go of it long ago', { objects: [released(SUMMER)] }, 'no claim since 2026-07-01'],
   [
@@ -73,7 +78,7 @@ it('the only volume of an earlier name needs no override', async () => {
 
 it('the snapshots that a run has just taken cast no doubt on the latest disk', async () => {
   const snapshots = [disk, later].map(({ id }) => ec2Snapshot(`snap-${id}`, id, { tags }));
-  const [first] = await offers({ volumes: [disk, later], snapshots });
+  const [first] = await offers({ objects: [], volumes: [disk, later], snapshots });
   expect(first).toMatch(/\(made 2026-07-01T00:00Z\): --choose shop\/data-new-0=vol-later$/);
 });
 
@@ -104,4 +109,74 @@ it('ebs/detach takes a copy beside the disk of its claim from a stopped machine 
       })
     ).effect;
   expect([await effect(), await effect({ 'shop/db': 'vol-copy' })]).toEqual(['satisfied', 'changes']);
+});
+
+it('the volume that was in use at the incident comes before a younger disk, and needs no override', async () => {
+  expect(await offers({ volumes: [disk, later] })).toEqual([
+    expect.not.stringContaining('BUT'),
+    expect.stringMatching(/BUT vol-old was in use when the disaster began.*=vol-later$/),
+  ]);
+  expect((await plan({ volumes: [disk, later] }, choosing)).effect).toBe('changes');
+});
+
+it('a volume of another driver that was made after the incident start is in doubt, and the old one is not', async () => {
+  const of = (name: string, creationTimestamp: string): KubeObject => {
+    const pv = pvObject({ name, handle: name, driver: 'driver.longhorn.io', claim: `shop/${OLD}`, uid: name });
+    return { ...pv, metadata: { ...pv.metadata, creationTimestamp } };
+  };
+  expect(await offers({ objects: [of('pv-new', '2026-11-20T10:30:00Z'), of('pv-old', SPRING)], volumes: [] })).toEqual([
+    expect.stringMatching(/Z\): --choose \S+=pv-old$/),
+    expect.stringMatching(/BUT it was made after the incident start.*=pv-new$/),
+  ]);
+});
+
+it('each disk that is gone is offered by its newest snapshot, also one from after the incident start', async () => {
+  const snapshots = [
+    ec2Snapshot('snap-a1', 'vol-a', { startTime: SUMMER, tags }),
+    ec2Snapshot('snap-a2', 'vol-a', { startTime: '2026-11-20T10:05:00Z', tags }),
+    ec2Snapshot('snap-b', 'vol-b', { startTime: AUTUMN, tags }),
+  ];
+  expect(await offers({ objects: [], volumes: [], snapshots })).toEqual([
+    expect.stringMatching(/BUT snapshots of 2 disks.*=snap-a2$/),
+    expect.stringMatching(/BUT snapshots of 2 disks.*=snap-b$/),
+  ]);
+});
+
+it('a name without a number is offered beside a member of another set, which is said to be in use', async () => {
+  const objects = [
+    pvObject({ name: 'pv-plain', handle: 'vol-plain', claim: 'shop/new' }),
+    pvObject({ name: 'pv-redis', handle: 'vol-redis', claim: 'shop/data-redis-0', phase: 'Bound' }),
+  ];
+  const volumes = [ec2VolumeFor('vol-plain', 'new'), ec2VolumeFor('vol-redis', 'data-redis-0')];
+  const all = (await offers({ objects, volumes })).join('\n');
+  expect(all).toMatch(/=pv-plain/);
+  expect(all).toMatch(/may be in use.*=pv-redis/);
+});
+
+it('pv/rebuild makes no volume of an outdated disk: a claim that is Pending would take it at once', async () => {
+  const spec = {
+    accessModes: ['ReadWriteOnce'],
+    storageClassName: 'gp3',
+    resources: { requests: { storage: '10Gi' } },
+  };
+  const text = JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data-new-0' },
+    spec,
+  });
+  const gp3 = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'gp3' },
+    provisioner: 'ebs.csi.aws.com',
+  };
+  const world = {
+    objects: [namespaceObject(), nodeObject(), gp3],
+    volumes: [disk, later],
+    files: [{ path: '/m/a.yaml', text }],
+  };
+  const choices = { 'shop/data-new-0': 'vol-old' };
+  const planned = await planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, world, { impactAt, choices });
+  expect(blockedBecause(planned)).toMatch(/vol-later is a later volume.*--choose shop\/data-new-0=vol-later/s);
 });
