@@ -17,7 +17,7 @@ interface VerifyFlags {
 /** Exit 0 where all is as it should be, and that of a paused run where it is not. */
 export async function verifyCommand(name: string | undefined, flags: VerifyFlags): Promise<void> {
   const tools = wire({ config: flags.config, state: flags.state, host: createSilentHost(), interactive: false });
-  const found = await verify(name, flags.target, tools);
+  const { hasEnded, ...found } = await verify(name, flags.target, tools);
   const proven = isProven(found.findings);
   process.exitCode = proven ? 0 : exitCode('paused');
   if (flags.json) {
@@ -33,6 +33,9 @@ export async function verifyCommand(name: string | undefined, flags: VerifyFlags
     ...proofLines(shown, width),
     ...(isUnfinished
       ? ['The run is not over: its next steps may bring the rest.', `drctl resume ${shortRun(run)}`]
+      : []),
+    ...(hasEnded && findings.some(({ text }) => text.includes('--choose'))
+      ? ['This run has ended. Give --choose to a new one: drctl run RUNBOOK, with the flags of this run.']
       : []),
   ];
   process.stdout.write(`${lines.join('\n')}\n`);

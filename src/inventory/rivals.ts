@@ -1,3 +1,4 @@
+import { STEP_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { sourcesOf } from './copies.ts';
@@ -49,6 +50,8 @@ export async function rivalsOf(
   const usable = snapshots.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt));
   const byDisk = Map.groupBy(usable, ({ volumeId }) => volumeId);
   const restored = unproven.flatMap((disk): (readonly [string, string])[] => {
+    const isUnknown = disk.snapshotId !== undefined && !sources.has(disk.id) && !(STEP_TAG in disk.tags);
+    if (isUnknown && isMadeAfter(disk.createTime, since)) return [[disk.id, `its snapshot ${disk.snapshotId} is gone`]];
     const { claim, taken = '', disk: original = '' } = sources.get(disk.id) ?? {};
     if (claim !== undefined && claim !== (ownerOf(disk) ?? claim)) return [[disk.id, `a copy of data of ${claim}`]];
     const isNewer = (one: CloudSnapshot): boolean => Date.parse(one.startTime) > Date.parse(taken);

@@ -1,3 +1,4 @@
+import type { ExpectedObject } from './proof.ts';
 import type { z } from 'zod';
 import type { Change, Item, Scope } from './change.ts';
 import type { Digest } from './digest.ts';
@@ -158,6 +159,8 @@ export interface ActionSignature {
   undoneBy?(input: JsonObject): Opposite | undefined;
   /** The namespace whose data or workloads it brings back: it is looked at once more before the run may call them recovered. */
   recovers?(input: Json): string;
+  /** Objects that somebody else makes for it, and that the last look must find. */
+  expects?(input: Json): readonly ExpectedObject[];
   /** The volumes that the runbook itself has chosen, by `namespace/claim`: the last look holds the claims to them. */
   chooses?(input: Json): Readonly<Record<string, string>>;
   /** It restores from the backup that `--backup` names. A runbook without such a step refuses that flag. */
@@ -187,6 +190,7 @@ export interface ActionSpec<World, Input, Seen> {
   undoneBy?: (input: JsonObject) => Opposite | undefined;
   touches(input: Input): readonly Scope[];
   recovers?(input: Input): string;
+  expects?(input: Input): readonly ExpectedObject[];
   chooses?(input: Input): Readonly<Record<string, string>>;
   readsBackup?: true;
   manifests?(input: Input): readonly string[];
@@ -210,6 +214,7 @@ export function defineAction<World, Input, Seen>(spec: ActionSpec<World, Input, 
     ...(spec.undoneBy && { undoneBy: spec.undoneBy }),
     touches: (input) => spec.touches(parse(input)),
     ...(spec.recovers && { recovers: (input: Json) => spec.recovers?.(parse(input)) ?? '' }),
+    ...(spec.expects && { expects: (input: Json) => spec.expects?.(parse(input)) ?? [] }),
     ...(spec.chooses && { chooses: (input: Json) => spec.chooses?.(parse(input)) ?? {} }),
     ...(spec.readsBackup && { readsBackup: true }),
     ...(spec.manifests && { manifests: (input: Json) => spec.manifests?.(parse(input)) ?? [] }),

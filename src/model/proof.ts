@@ -5,6 +5,14 @@ export interface RecoveredPlace {
   readonly namespace: string;
 }
 
+/** An object that a step names, and that must be there in the end. */
+export interface ExpectedObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
 /** One thing that a run was to bring back, as the last look found it. */
 export interface Finding {
   /** `unseen`: it could not be looked at, so nobody knows. */

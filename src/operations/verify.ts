@@ -18,15 +18,17 @@ export interface Verified {
   readonly run: string;
   /** Steps are left to do: what is missing may come with them. */
   readonly isUnfinished: boolean;
+  /** No resume takes a choice any more. */
+  readonly hasEnded: boolean;
   readonly findings: readonly Finding[];
 }
 
 /** Looks now at what a run was to bring back, finished or not, and writes nothing. Throws `NothingRecovered`. */
 export async function verify(name: string | undefined, target: string | undefined, tools: Toolbox): Promise<Verified> {
   const run = await findRunToVerify(name, target, tools);
-  const { opened, recovered, isUnfinished } = await openToVerify(run, tools);
+  const { opened, recovered, ...state } = await openToVerify(run, tools);
   try {
-    return { run, isUnfinished, findings: worstFirst(await tools.prover(recovered, opened.world)) };
+    return { run, ...state, findings: worstFirst(await tools.prover(recovered, opened.world)) };
   } finally {
     await opened.close();
   }
@@ -81,7 +83,7 @@ async function openToVerify(run: string, tools: Toolbox) {
           nextSteps: [`drctl status ${run}`],
         },
       );
-    return { opened: session.opened, recovered, isUnfinished };
+    return { opened: session.opened, recovered, isUnfinished, hasEnded: isOver(state) };
   } catch (error) {
     await session.opened.close();
     throw error;

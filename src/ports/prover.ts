@@ -1,6 +1,6 @@
 import type { Contexts } from '../model/in-context.ts';
 import type { ObjectRef } from '../model/object-ref.ts';
-import type { Finding, RecoveredPlace } from '../model/proof.ts';
+import type { ExpectedObject, Finding, RecoveredPlace } from '../model/proof.ts';
 import type { OwnCluster } from '../model/target.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
 import type { VolumesFlags } from '../model/volumes-command.ts';
@@ -41,6 +41,8 @@ export interface Recovered {
   readonly endangered?: readonly EndangeredClaim[];
   /** Objects that the run has created or unpaused, and has not deleted or paused since. */
   readonly brought?: readonly ObjectRef[];
+  /** What steps name as their result on the target's cluster, and others make. */
+  readonly expected?: readonly ExpectedObject[];
   /** Those of the target's cluster that held data from before the disaster. Absent: they could not be read then. */
   readonly before?: readonly VolumeBefore[];
   /** The run is not over, and workloads may still be missing. Only claims, disks and their copies are looked at. */

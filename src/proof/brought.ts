@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { fieldOf, hasCondition } from '../inventory/fields.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { labelOf, type ObjectRef } from '../model/object-ref.ts';
-import type { Finding } from '../model/proof.ts';
+import type { ExpectedObject, Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 
 /** These have checks of their own, or a controller makes and removes them. */
@@ -24,6 +24,18 @@ export async function broughtFindings(brought: readonly ObjectRef[], kube: KubeR
     const wrong = wrongWith(kind, await kube.get({ apiVersion, kind, name, ...where }));
     const look = `kubectl get ${kind.toLowerCase()}${namespace === undefined ? '' : ` -n ${namespace}`}`;
     return wrong === undefined ? [] : [{ state: 'bad', text: `${labelOf(ref)} ${wrong}`, look }];
+  });
+  return found.flat();
+}
+
+/** What a step has named as its result, and is gone again. Claims have checks of their own. */
+export async function expectedFindings(expected: readonly ExpectedObject[], kube: KubeReader): Promise<Finding[]> {
+  const watched = expected.filter(({ kind }) => !kind.startsWith('PersistentVolume'));
+  const found = await pLimit(8).map(watched, async (one): Promise<Finding[]> => {
+    const live = await kube.get(one);
+    if (live && live.metadata.deletionTimestamp === undefined) return [];
+    const text = `${one.kind} ${one.namespace}/${one.name} was to be restored, and is ${live ? 'being deleted' : 'not there'}`;
+    return [{ state: 'bad', text, look: `kubectl get ${one.kind.toLowerCase()} -n ${one.namespace}` }];
   });
   return found.flat();
 }

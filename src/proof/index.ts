@@ -23,7 +23,7 @@ import type { Prover, Recovered } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { applicationsOf, applicationsOnHub, ARGO } from './applications.ts';
-import { broughtFindings } from './brought.ts';
+import { broughtFindings, expectedFindings } from './brought.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
 import { isOfOnePod } from '../inventory/work-claims.ts';
@@ -81,9 +81,14 @@ export const prove: Prover = async (recovered, world) => {
   const own = places.flatMap(({ endpoint, namespace }) => (endpoint === 'cluster' ? namespace : []));
   const deployers = seen(() => deployerFindings(own, world.kube('cluster')));
   const brought = seen(() => broughtFindings(recovered.brought ?? [], world.kube('cluster')));
-  const beside = [gone, deployers, brought, seen(() => endangeredFindings(recovered.endangered ?? [], world))].map(
-    async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)),
-  );
+  const expected = seen(() => expectedFindings(recovered.expected ?? [], world.kube('cluster')));
+  const beside = [
+    gone,
+    deployers,
+    brought,
+    expected,
+    seen(() => endangeredFindings(recovered.endangered ?? [], world)),
+  ].map(async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)));
   const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];
   return [...unread, ...(await Promise.all(all)).flat()];
 };

@@ -162,15 +162,17 @@ function objectiveOf(state: RunState, rtoMs: number | undefined, now: string): O
   const took = formatDuration(tookMs);
   if (!recovered)
     return { ...rto, tookMs, text: `not recovered by this run; ${took} after the incident start at its last entry` };
+  // a run that only protects has no last look, and has recovered nothing
+  const did = state.proof ? 'recovered' : 'ended';
   if (rtoMs === undefined)
-    return { tookMs, text: `recovered ${took} after the incident start; the runbook names no objective` };
+    return { tookMs, text: `${did} ${took} after the incident start; the runbook names no objective` };
   const met = tookMs <= rtoMs;
   const verdict = met ? 'met' : `missed by ${formatDuration(tookMs - rtoMs)}`;
   return {
     rtoMs,
     tookMs,
     met,
-    text: `${verdict}: recovered ${took} after the incident start, objective ${formatDuration(rtoMs)}`,
+    text: `${verdict}: ${did} ${took} after the incident start, objective ${formatDuration(rtoMs)}`,
   };
 }
 

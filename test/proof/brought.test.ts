@@ -26,3 +26,10 @@ it.each([
     texts.map((text): unknown => expect.stringContaining(text)),
   );
 });
+
+it('the last look misses what a restore was to bring, though no manifest names it', async () => {
+  const expected = [{ apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'shop', name: 'web' }];
+  expect(wrongIn(await look(WELL, [], { expected }))).toEqual([
+    'bad: Deployment shop/web was to be restored, and is not there',
+  ]);
+});

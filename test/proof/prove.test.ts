@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { isProven } from '../../src/model/proof.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { prove } from '../../src/proof/index.ts';
-import { claimObject, nodeObject, pvObject } from '../inventory/objects.ts';
+import { ec2Snapshot, claimObject, nodeObject, pvObject } from '../inventory/objects.ts';
 import { stillWorld, type Still } from '../inventory/still-world.ts';
 import {
   AFTER,
@@ -51,8 +51,11 @@ describe('the last look', () => {
       velero('Backup', 'nightly', { status: { startTimestamp: '2026-01-01T00:00:00Z' } }),
     ];
     const volumes = [disk('vol-0', { createTime: AFTER })];
+    const copied = { ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1', tags: OWN_TAGS })] };
+    // its snapshot is deleted: that may have been of an empty disk
+    expect(wrongIn(await look(copied))[0]).toMatch(/^unseen: .*snap-1, which EC2 does not have/);
     const worlds = [
-      { ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1', tags: OWN_TAGS })] },
+      { ...copied, snapshots: [ec2Snapshot('snap-1', 'vol-gone', { startTime: '2026-01-01T00:00:00Z' })] },
       { ...WELL, objects: [filled, volume, files, ...known], volumes },
     ];
     // the backup has expired: nobody knows what it held

@@ -178,7 +178,7 @@ describe('the report', () => {
     expect(text).toMatch(/^# DONE, WITH EXCEPTIONS: Namespace deleted\n/);
     for (const part of [
       '| Took | 20m: 5m machine, 10m waiting for people, 5m paused |',
-      '| Objective (RTO) | met: recovered 39m after the incident start, objective 4h |',
+      '| Objective (RTO) | met: ended 39m after the incident start, objective 4h |',
       '| 2026-11-21 06:33:00 | linus |',
       '| scale | accepted | grace | one replica will do |',
       '| PersistentVolume pv-1 | reclaim policy was set to Retain, from Delete | `kubectl patch persistentvolume pv-1 --type=json',

@@ -97,6 +97,7 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
   kind: 'converge',
   input,
   recovers: ({ namespace }) => namespace,
+  expects: ({ namespace, expect }) => expect.map((one) => ({ namespace, ...one })),
   readsBackup: true,
   touches: ({ namespace, veleroNamespace, volumes, expect }) => [
     ...onEitherCluster({

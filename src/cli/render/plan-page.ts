@@ -45,6 +45,9 @@ export function planPage(plan: Plan, look: PageLook): string[] {
     ),
     ...wrapped(placeText(plan.target.identity), width),
     ...wrapped(`Nothing was changed. ${startText(plan, look.now)}`.trim(), width),
+    ...(isIdle && steps.some(({ recovers }) => recovers)
+      ? wrapped('To see whether the pods run: drctl verify', width)
+      : []),
   ];
   const room = (look.rows ?? Infinity) - above.length;
   const lines = fittingLines(plan, look, room);

@@ -26,7 +26,11 @@ export function recoveredBy(
   const written = steps.flatMap(({ action, input }) => Object.entries(action.chooses?.(input) ?? {}));
   // what a person says on the command line wins over the runbook
   const choices = { ...Object.fromEntries(written), ...out.choices };
+  const expected = steps.flatMap(({ endpoint, action, input }) =>
+    endpoint === 'cluster' ? (action.expects?.(input) ?? []) : [],
+  );
   return {
+    ...(expected.length > 0 && { expected }),
     ...(Object.keys(choices).length > 0 && { choices }),
     places: [...places].toSorted(([one], [other]) => (one < other ? -1 : 1)).map(([, place]) => place),
     manifests: [...new Set(paths.map((path) => resolve(out.baseDir, path)))],
