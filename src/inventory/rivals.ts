@@ -51,7 +51,8 @@ export async function rivalsOf(
   const byDisk = Map.groupBy(usable, ({ volumeId }) => volumeId);
   const restored = unproven.flatMap((disk): (readonly [string, string])[] => {
     const isUnknown = disk.snapshotId !== undefined && !sources.has(disk.id) && !(STEP_TAG in disk.tags);
-    if (isUnknown && isMadeAfter(disk.createTime, since)) return [[disk.id, `its snapshot ${disk.snapshotId} is gone`]];
+    if (isUnknown && isMadeAfter(disk.createTime, since))
+      return [[disk.id, `its snapshot ${disk.snapshotId} is gone, or of another account`]];
     const { claim, taken = '', disk: original = '' } = sources.get(disk.id) ?? {};
     if (claim !== undefined && claim !== (ownerOf(disk) ?? claim)) return [[disk.id, `a copy of data of ${claim}`]];
     const isNewer = (one: CloudSnapshot): boolean => Date.parse(one.startTime) > Date.parse(taken);

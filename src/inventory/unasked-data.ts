@@ -52,7 +52,21 @@ export async function unaskedDataIn(
     const facts = { madeAt: madeAtOf(one), cluster: clusterText(cloud), isHeld: pv?.phase === 'Bound' };
     return { was, kind, id, disk: diskOf(one), doubt, ...facts };
   });
-  return [...found, ...copies];
+  const besideVolumes = copies.map((one) => {
+    const old = volumesOf.get(one.was)?.find((other) => !isMadeAfter(madeAtOf(other), impactAt));
+    return old ? { ...one, doubt: `${diskOf(old)} of that claim is still there, and may have later data` } : one;
+  });
+  return withClusters([...found, ...besideVolumes]);
+}
+
+/** Staging has claims of the same names. Between two clusters, age tells nothing. */
+function withClusters(all: readonly UnaskedData[]): UnaskedData[] {
+  const isMixed = (some: readonly UnaskedData[]): boolean =>
+    new Set(some.flatMap(({ cluster }) => cluster ?? [])).size > 1;
+  const doubt = 'several clusters have data of that name; --lost-cluster says which is yours';
+  return [...Map.groupBy(all, ({ was }) => was).values()].flatMap((some) =>
+    isMixed(some) ? some.map((one) => ({ ...one, doubt })) : some,
+  );
 }
 
 /** The volume that the claim had when the disaster began is its last one. Only where none shows that, age tells. */
@@ -62,16 +76,19 @@ function doubtOf(
   copies: readonly UnaskedData[],
   impactAt: string | undefined,
 ): string | undefined {
-  const isYoung = ({ pv, cloud }: Left): boolean => !cloud && isMadeAfter(pv?.createdAt, impactAt);
+  const isYoung = (left: Left): boolean => isMadeAfter(madeAtOf(left), impactAt);
   const wasInUse = ({ pv }: Left): boolean =>
     (pv?.phase === 'Bound' || pv?.phase === 'Released') &&
     !mayBeGivenUp(pv, impactAt) &&
     !isMadeAfter(pv.createdAt, impactAt);
-  if (one.pv && isYoung(one) && isProvisioned(one.pv)) return 'it was made after the incident start, and may be empty';
+  const old = others.filter((other) => !isYoung(other));
+  if (isYoung(one) && !one.cloud && one.pv && isProvisioned(one.pv))
+    return 'it was made after the incident start, and may be empty';
+  if (isYoung(one) && old[0]) return `it was made after the incident start, and ${diskOf(old[0])} is from before`;
   const used = others.filter(wasInUse);
   if (!wasInUse(one) && used[0]) return `${diskOf(used[0])} was in use when the disaster began`;
   const isLater = (time: string): boolean => Date.parse(time) > Date.parse(madeAtOf(one));
-  const later = (wasInUse(one) ? used : others).find((other) => !isYoung(other) && isLater(madeAtOf(other)));
+  const later = (wasInUse(one) ? used : old).find((other) => isLater(madeAtOf(other)));
   if (later) return `${diskOf(later)} is a later volume of that claim`;
   const copy = wasInUse(one) ? undefined : copies.find(({ madeAt }) => isLater(madeAt));
   return copy ? `${copy.id} is of another disk of that claim, and may have later data` : idleText(one.pv, impactAt);

@@ -28,9 +28,11 @@ export async function broughtFindings(brought: readonly ObjectRef[], kube: KubeR
   return found.flat();
 }
 
-/** What a step has named as its result, and is gone again. Claims have checks of their own. */
+/** What a step has named as its result, and is gone again. Claims have checks of their own, and pods, Jobs and orders end by themselves. */
 export async function expectedFindings(expected: readonly ExpectedObject[], kube: KubeReader): Promise<Finding[]> {
-  const watched = expected.filter(({ kind }) => !kind.startsWith('PersistentVolume'));
+  const watched = expected.filter(
+    ({ kind }) => !/^(?:PersistentVolume(?:Claim)?|Pod|ReplicaSet|Job)$/.test(kind) && !ORDER.test(kind),
+  );
   const found = await pLimit(8).map(watched, async (one): Promise<Finding[]> => {
     const live = await kube.get(one);
     if (live && live.metadata.deletionTimestamp === undefined) return [];

@@ -223,7 +223,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
   // a step that made the disk has seen its snapshot, and a restore by Velero is judged by its backup
   const isKnown = at.sources.has(id) || STEP_TAG in disk.tags || claim.restoredBy !== undefined || at.chosen.has(name);
   if (isCopy && !isKnown && !at.waiting.has(claim.name)) {
-    const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}, which EC2 does not have. So nothing tells how old its data is, and it may be empty. If it is right: --choose ${name}=${id}`;
+    const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}, which is gone or belongs to another account. So nothing tells how old its data is, and it may be empty. If it is right: --choose ${name}=${id}`;
     return { state: 'unseen', text, look };
   }
   if (disk.clonedFrom !== undefined) {

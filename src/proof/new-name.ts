@@ -1,9 +1,8 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
+import { HOUR } from '../inventory/lately.ts';
 import { memberEndOf, wordsShared } from '../inventory/member-names.ts';
 import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { isProvisioned } from '../inventory/provisioned.ts';
-
-const HOUR = 3_600_000;
 
 /** These stand in the names of unrelated claims. */
 const COMMON = /\b(?:data|datadir|storage|volume|vol|pvc|pv|claim|\d+)\b/g;

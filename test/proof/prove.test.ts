@@ -53,7 +53,7 @@ describe('the last look', () => {
     const volumes = [disk('vol-0', { createTime: AFTER })];
     const copied = { ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1', tags: OWN_TAGS })] };
     // its snapshot is deleted: that may have been of an empty disk
-    expect(wrongIn(await look(copied))[0]).toMatch(/^unseen: .*snap-1, which EC2 does not have/);
+    expect(wrongIn(await look(copied))[0]).toMatch(/^unseen: .*snap-1, which is gone/);
     const worlds = [
       { ...copied, snapshots: [ec2Snapshot('snap-1', 'vol-gone', { startTime: '2026-01-01T00:00:00Z' })] },
       { ...WELL, objects: [filled, volume, files, ...known], volumes },

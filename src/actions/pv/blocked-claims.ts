@@ -69,6 +69,9 @@ const TIMED: ReadonlySet<ProblemCode> = new Set(['two-volumes', 'new-claim']);
 /** How many next lines are shown: one claim's are most often those of the others. */
 const SHOWN = 4;
 
+/** Advice is worked out for so many claims: only a few lines are shown, and each compares a name with all earlier ones. */
+const ADVISED = 50;
+
 /** For so many claims the commands are shown together. */
 const AT_ONCE = 12;
 
@@ -160,7 +163,9 @@ export function blocked(
       ...renamedSetLines(contested),
       ...nextLines(
         isTimeless ? [SAY_IMPACT] : [],
-        contested.map((match) => unblockLines(match, volumes, situation, crossed.includes(match) ? crossed : leaving)),
+        contested
+          .slice(0, ADVISED)
+          .map((match) => unblockLines(match, volumes, situation, crossed.includes(match) ? crossed : leaving)),
       ),
     ],
     because: `${told.join('. Also: ')}${more > 0 ? ` (and ${more} more)` : ''}`,

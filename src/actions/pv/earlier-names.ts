@@ -39,8 +39,8 @@ function isToMove(match: Match): boolean {
 }
 
 /**
- * The same matches, where each claim without a volume knows the earlier data that may be its own. A choice says which name a claim had, and
- * often no more: so one of data that may be out of date gets a problem.
+ * The same matches, where each claim without a volume knows the earlier data that may be its own. A person who pastes a choice
+ * may only mean the earlier name. So a chosen disk that may be out of date gets a problem.
  */
 export function withEarlierData(matches: readonly Match[], all: readonly UnaskedData[]): readonly Match[] {
   if (all.length === 0) return matches;
@@ -62,7 +62,7 @@ function outdated(match: Match, { was, disk, doubt = '' }: UnaskedData, free: re
   return {
     code: 'outdated',
     text: `${disk}, which is chosen for ${name}, may not have the last data of claim ${was}: ${doubt}`,
-    next: newestFirst(free.filter((one) => one.was === was)).map((one) => offerOf(match, one)),
+    next: likeliestFirst(free.filter((one) => one.was === was)).map((one) => offerOf(match, one)),
   };
 }
 
@@ -91,7 +91,7 @@ export function renamedSetLines(matches: readonly Match[]): string[] {
   const pairs = matches.flatMap((match) => {
     const names = earlierOf(match);
     const ofTemplate = names.filter(([one]) => partsOf(one?.was).template === partsOf(match.claim.name).template);
-    const [one, ...others] = (ofTemplate.length > 0 ? ofTemplate : names).flat();
+    const [one, ...others] = (ofTemplate.length > 0 ? ofTemplate : names).flatMap(withoutSpareCopies);
     const isOpen =
       match.problems[0]?.code === 'no-volume' && match.candidates.every((each) => match.setAside.includes(each));
     const isSure = one && others.length === 0 && one.doubt === undefined && one.kind !== 'snapshot';
@@ -104,7 +104,8 @@ export function renamedSetLines(matches: readonly Match[]): string[] {
   // between the claims of different sets, a shared word shows nothing
   const isOneSet =
     names.every(({ now, was }) => now.template === was.template) &&
-    count(names.map(({ now }) => now.pod)) + count(names.map(({ was }) => was.pod)) === 2;
+    count(names.map(({ now }) => now.pod)) === 1 &&
+    count(names.map(({ was }) => was.pod)) === 1;
   if (!isOneSet && count(pairs.map(({ one }) => one.was)) > 1) return [];
   const others = new Set(matches.flatMap((match) => earlierOf(match).map(([one]) => partsOf(one?.was).pod)));
   const facts = [...new Set(pairs.flatMap(({ one }) => [one.cluster ?? [], one.isHeld ? HELD : []].flat()))]
@@ -115,6 +116,11 @@ export function renamedSetLines(matches: readonly Match[]): string[] {
   return [
     `if ${first.match.claim.name} was called ${first.one.was}${facts} before, and the others likewise: ${choices}`,
   ];
+}
+
+/** Snapshots of a disk that is gone do not compete with a volume without a doubt. */
+function withoutSpareCopies(all: readonly UnaskedData[]): readonly UnaskedData[] {
+  return all[0]?.doubt === undefined ? all.filter((one, at) => at === 0 || one.kind !== 'snapshot') : all;
 }
 
 /** By earlier name, the likeliest first. */
@@ -134,21 +140,13 @@ function earlierOf(match: Match): UnaskedData[][] {
   return [...byName]
     .filter(([was]) => !isOfOther(was))
     .toSorted(([a], [b]) => by(wordsShared, a, b) || by(commonStart, a, b))
-    .map(([, all]) => newestFirst(all));
+    .map(([, all]) => likeliestFirst(all));
 }
 
-/** Those with a doubt come last. A snapshot that is older than a disk without a doubt is of no use. */
-function newestFirst(all: readonly UnaskedData[]): UnaskedData[] {
-  const hasLater = (one: UnaskedData): boolean =>
-    all.some(
-      ({ kind, madeAt, doubt, cluster }) =>
-        kind !== 'snapshot' && doubt === undefined && cluster === one.cluster && madeAt > one.madeAt,
-    );
-  return all
-    .filter((one) => one.kind !== 'snapshot' || !hasLater(one))
-    .toSorted(
-      (a, b) => Number(a.doubt !== undefined) - Number(b.doubt !== undefined) || b.madeAt.localeCompare(a.madeAt),
-    );
+/** Those with a doubt come last, and among them the snapshots. */
+function likeliestFirst(all: readonly UnaskedData[]): UnaskedData[] {
+  const rank = ({ doubt, kind }: UnaskedData): number => (doubt === undefined ? 0 : kind === 'snapshot' ? 2 : 1);
+  return all.toSorted((a, b) => rank(a) - rank(b) || b.madeAt.localeCompare(a.madeAt));
 }
 
 /** A StatefulSet names a claim TEMPLATE-POD. The first word stands for the template. */

@@ -18,7 +18,7 @@ import type { Found } from './rebuild-table.ts';
  * A pasted id may be that of another application's disk. A claim that is Pending takes a new PersistentVolume at once, and a choice
  * cannot be taken back after that. So the guards `owner` and `outdated` of pv/rebind stand here too. One override is enough.
  */
-export function blockedByOwner(
+export function blockedByChoice(
   found: readonly Found[],
   earlier: readonly UnaskedData[],
   situation: Situation,

@@ -28,7 +28,7 @@ import { onEitherCluster } from '../scopes.ts';
 import { dumpedMembers } from './dumped-members.ts';
 import { otherDriverText, otherPolicyText, rebuiltAmong, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
-import { blockedByOwner, blockedByProtector } from './others-disks.ts';
+import { blockedByChoice, blockedByProtector } from './others-disks.ts';
 import { originalsOf } from './originals.ts';
 import { usesOfDisks, withoutVolumes } from './disk-uses.ts';
 import { blockedByFormat, mountsToMake } from './raw-disks.ts';
@@ -246,7 +246,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const stop =
     blockedByCrossing(given.namespace, options.map(pairingOf), seen, situation) ??
     blockedByNote(found, seen.survey, situation) ??
-    blockedByOwner(found, seen.unasked, situation) ??
+    blockedByChoice(found, seen.unasked, situation) ??
     blockedByProtector(found.map(diskIn), situation) ??
     blockedByFormat(mountsToMake(found), seen.uses, situation);
   if (stop) return stop;

@@ -43,7 +43,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
     // the step would swap it, and doubts the old volume
     if (match.newer) return chooseLines(match);
     return [
-      'let the step swap it: "newClaims: replace" in the runbook, and say when it began: --incident-start TIME',
+      'let the step swap it: "newClaims: replace" in the runbook. That also needs an incident start (--incident-start)',
       `if ${live.volumeName}, on which it is, is right after all: --choose ${claim.namespace}/${claim.name}=${live.volumeName}`,
       `if it is wrong, and not swapped: stop what uses the claim and, once its volume has policy Retain, ${where} delete pvc ${claim.name}`,
     ];

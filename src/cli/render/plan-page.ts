@@ -46,7 +46,7 @@ export function planPage(plan: Plan, look: PageLook): string[] {
     ...wrapped(placeText(plan.target.identity), width),
     ...wrapped(`Nothing was changed. ${startText(plan, look.now)}`.trim(), width),
     ...(isIdle && steps.some(({ recovers }) => recovers)
-      ? wrapped('To see whether the pods run: drctl verify', width)
+      ? wrapped('A plan does not look whether pods run. After a recovery, drctl verify RUN does.', width)
       : []),
   ];
   const room = (look.rows ?? Infinity) - above.length;

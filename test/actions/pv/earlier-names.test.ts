@@ -59,8 +59,8 @@ describe.each<[string, Still, string]>([
     'copied to vol-copy',
   ],
 ])('the volume of an earlier name that %s', (_, still, doubt) => {
-  it('is offered last, and with that doubt', async () => {
-    expect((await offers(still)).at(-1)).toMatch(new RegExp(`BUT .*${doubt}.*=pv-old$`));
+  it('is offered with that doubt', async () => {
+    expect(await offers(still)).toContainEqual(expect.stringMatching(new RegExp(`BUT .*${doubt}.*=pv-old$`)));
   });
 
   it('goes to the claim only after an override', async () => {
@@ -179,4 +179,29 @@ it('pv/rebuild makes no volume of an outdated disk: a claim that is Pending woul
   const choices = { 'shop/data-new-0': 'vol-old' };
   const planned = await planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, world, { impactAt, choices });
   expect(blockedBecause(planned)).toMatch(/vol-later is a later volume.*--choose shop\/data-new-0=vol-later/s);
+});
+
+it('a copy from after the incident start comes after its original, which has no doubt', async () => {
+  const copy = { ...later, id: 'vol-copy', createTime: '2026-11-20T11:00:00Z', snapshotId: 'snap-1' };
+  const snapshots = [ec2Snapshot('snap-1', 'vol-old', { startTime: AUTUMN, tags })];
+  expect(await offers({ objects: [], volumes: [disk, copy], snapshots })).toEqual([
+    expect.stringMatching(/Z\): --choose \S+=vol-old$/),
+    expect.stringMatching(/BUT it was made after the incident start.*=vol-copy$/),
+  ]);
+});
+
+it('the snapshot of an earlier disk comes after the volume that was in use', async () => {
+  expect(await offers({ snapshots: [ec2Snapshot('snap-1', 'vol-gone', { startTime: SUMMER, tags })] })).toEqual([
+    expect.stringMatching(/Z\): --choose \S+=pv-old$/),
+    expect.stringMatching(/BUT vol-old of that claim is still there.*=snap-1$/),
+  ]);
+});
+
+it('disks of two clusters are not told apart by their age', async () => {
+  const volumes = [
+    ec2VolumeFor('vol-prod', OLD, { createTime: SPRING }, { KubernetesCluster: 'prod' }),
+    ec2VolumeFor('vol-staging', OLD, { createTime: SUMMER }, { KubernetesCluster: 'staging' }),
+  ];
+  const doubted: unknown = expect.stringContaining('BUT several clusters');
+  expect(await offers({ objects: [], volumes })).toEqual([doubted, doubted]);
 });
