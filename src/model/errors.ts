@@ -63,5 +63,5 @@ export const EXIT_CODES = {
 
 export type ExitName = keyof typeof EXIT_CODES;
 
-/** Stands in advice whose author does not know the run. A plan puts the whole command in its place. */
+/** A placeholder for advice that is written without the runbook and the target. A plan replaces it with the whole command. */
 export const RIGHTS_COMMAND = 'drctl target rbac --runbook RUNBOOK --target TARGET --missing';

@@ -67,7 +67,7 @@ async function hangingIn(
   const own = disks.filter(({ owner }) => owner.is === 'target');
   const chosen = new Set(Object.values(situation.choices ?? {}));
   const byClaim = Map.groupBy(own, ({ volume }) => volume.madeFor.name);
-  // a copy has the tags of its original, whoever made it. So a person must first say which of the disks of a claim is ours
+  // a copy has the tags of its original, also if another cluster made it. So a person must first say which disk of a claim is right
   const isOpen = ({ volume, pv }: Disk): boolean =>
     !pv &&
     volume.snapshotId !== undefined &&

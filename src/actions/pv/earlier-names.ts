@@ -66,7 +66,7 @@ function outdated(match: Match, { was, disk, doubt = '' }: UnaskedData, free: re
   };
 }
 
-/** The likeliest earlier names come first. Each is shown with all that is left of it: who sees one of two volumes would take it for the only one. */
+/** The likeliest earlier names come first. Each is shown with all its volumes, so that a reader does not think that there is only one. */
 export function renamedLines(match: Match): string[] {
   const names = earlierOf(match);
   const lines = names.slice(0, SHOWN).flatMap((all) => all.map((one) => offerOf(match, one)));
