@@ -85,14 +85,21 @@ function manifestLoss(change: Change, manifest: JsonObject): DrctlError | undefi
   if (defaulted !== undefined) return lost(change, defaulted);
   const named = mergeWrites(manifest);
   if (!named) return malformed(change, 'its manifest holds a patch directive');
-  // what is made cannot lose a protection that it never had: finalizers given to it protect it
-  const writes = named.filter(({ path }) => path.at(-1) !== 'finalizers');
-  if (isNew)
-    return writesLoss(
-      change,
-      writes.filter((write) => !isRetentionPolicy(object.kind, write)),
-    );
-  return writesLoss(change, [...writes, ...besidesWrites(change, named)]);
+  if (!isNew) return writesLoss(change, [...named.filter(isNoFinalizer), ...besidesWrites(change, named)]);
+  const loss = lossOfNew(object.kind, named, null);
+  return loss === undefined ? undefined : lost(change, loss);
+}
+
+/** Why an object of that kind may not be made with these fields; undefined where it may. `before` has the fields that they replace. */
+export function lossOfNew(kind: string, writes: readonly FieldWrite[], before: Json): string | undefined {
+  return writes
+    .filter((write) => isNoFinalizer(write) && !isRetentionPolicy(kind, write))
+    .flatMap((write) => lossByWriting(kind, write, before) ?? [])[0];
+}
+
+/** A manifest only adds finalizers, and they protect. */
+function isNoFinalizer({ path }: FieldWrite): boolean {
+  return path.at(-1) !== 'finalizers';
 }
 
 /** Server-side apply also takes away what drctl has set before and the manifest names no more: the dry run has told. */

@@ -20,7 +20,7 @@ import { doubtsAboutSnapshots } from './unread-kinds.ts';
 /**
  * Plays the Changes through a view of the cluster, one after the other, each in the world that those before it leave: a
  * volume that an earlier one keeps is kept. One that would lose data is never sent, so those after it do not build on it.
- * A patch is judged as the API server would store it.
+ * A write is judged as the API server would store it.
  */
 export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
   const judge = byRules(rules);
@@ -30,9 +30,11 @@ export function foresightOf(rules: readonly ConsequenceRule[]): Foresight {
     if (admitted.size === 0) return judge(changes, world, options);
     const stored = changes.map((change) => admitted.get(change)?.change ?? change);
     const found = await judge(stored, world, options);
+    const follows = changes.some((change, at) => admitted.has(change) && found[at]?.[0] !== undefined);
+    const asWritten = follows ? await judge(changes, world, options) : [];
     return changes.map((change, at) => {
       const one = admitted.get(change);
-      return one ? throughAdmission(one, found[at] ?? []) : (found[at] ?? []);
+      return one ? throughAdmission(one, found[at] ?? [], asWritten[at] ?? []) : (found[at] ?? []);
     });
   };
 }

@@ -1,3 +1,4 @@
+import { kubeWriteOf } from '../changes/index.ts';
 import { kubeEndpointOf } from '../changes/kube-target.ts';
 import { MUTATOR_KINDS } from '../inventory/controller-kinds.ts';
 import { listAt } from '../inventory/fields.ts';
@@ -20,26 +21,43 @@ export async function mutatorsOn(
   changes: readonly Change[],
   world: ReadWorld,
 ): Promise<(change: Change) => string | undefined> {
-  const keyOf = ({ object }: Change): string => `${object.endpoint} ${object.apiVersion ?? ''} ${object.kind}`;
   const kinds = [...new Map(changes.map((change) => [keyOf(change), change]))];
   const found = new Map<string, string>();
   for (const [endpoint, ofEndpoint] of Map.groupBy(kinds, ([, change]) => kubeEndpointOf(change))) {
     const kube = world.kube(endpoint);
     const all = await mutatorsIn(kube);
-    for (const [key, { object }] of all.length === 0 ? [] : ofEndpoint) {
-      const { apiVersion = '', kind } = object;
+    for (const [key, change] of all.length === 0 ? [] : ofEndpoint) {
+      const { apiVersion = '', kind } = change.object;
       const resource = (await kube.resource(apiVersion, kind))?.resource ?? '';
-      const names = all.filter(({ rules }) => rules.some((rule) => matches(rule, groupOf(apiVersion), resource)));
+      const request = { ...requestOf(change), group: groupOf(apiVersion), resource };
+      const names = all.filter(({ rules }) => rules.some((rule) => matches(rule, request)));
       if (names.length > 0) found.set(key, names.map(({ name }) => name).join(', '));
     }
   }
   return (change) => found.get(keyOf(change));
 }
 
+function keyOf(change: Change): string {
+  const { endpoint, apiVersion, kind } = change.object;
+  return [endpoint, apiVersion, kind, ...Object.values(requestOf(change))].join(' ');
+}
+
+interface Request {
+  readonly operation: 'CREATE' | 'UPDATE';
+  readonly subresource: string | undefined;
+}
+
+function requestOf(change: Change): Request {
+  const write = kubeWriteOf(change);
+  return write?.verb === 'patch'
+    ? { operation: 'UPDATE', subresource: write.subresource }
+    : { operation: 'CREATE', subresource: undefined };
+}
+
 /** A kind that may not be listed counts as one that changes everything. */
 async function mutatorsIn(kube: KubeReader): Promise<Mutator[]> {
   const lists = MUTATOR_KINDS.map(async ({ versions, kind }): Promise<readonly Mutator[]> => {
-    const rules = [{ operations: ['*'], apiGroups: ['*'], resources: ['*'] }];
+    const rules = [{ operations: ['*'], apiGroups: ['*'], resources: ['*/*'] }];
     const unseen = [{ name: `each ${kind}, which you may not list`, rules }];
     for (const version of versions)
       if (await kube.resource(version, kind)) return unlessForbidden(kube.facts(version, kind, {}, mutatorOf), unseen);
@@ -54,11 +72,16 @@ function mutatorOf(object: KubeObject): Mutator {
   return { name: `${object.kind} ${object.metadata.name}`, rules: [...ofWebhooks, ...ofPolicy] };
 }
 
-/** A patch is an UPDATE. kubernetes.io, "Dynamic Admission Control": "Matching requests: rules". */
-function matches(rule: unknown, group: string, resource: string): boolean {
-  const names = (field: string, ...words: readonly string[]): boolean =>
-    listAt(rule, field).some((one) => one === '*' || words.includes(one as string));
-  return (
-    names('operations', 'UPDATE') && names('apiGroups', group) && names('resources', resource, `${resource}/*`, '*/*')
-  );
+/** `*` names no subresource, and `pods/*` names pods too (kubernetes: admission/plugin/webhook/predicates/rules). */
+function matches(rule: unknown, request: Request & { readonly group: string; readonly resource: string }): boolean {
+  const names = (field: string, word: string): boolean => listAt(rule, field).some((one) => isOrAny(one, word));
+  const namesResource = listAt(rule, 'resources').some((one) => {
+    const [resource, subresource = ''] = String(one).split('/');
+    return isOrAny(resource, request.resource) && isOrAny(subresource, request.subresource ?? '');
+  });
+  return names('operations', request.operation) && names('apiGroups', request.group) && namesResource;
+}
+
+function isOrAny(written: unknown, word: string): boolean {
+  return written === '*' || written === word;
 }
