@@ -13,7 +13,8 @@ import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
-import { BACKUP_TAG, STEP_TAG } from '../model/owner-tags.ts';
+import { isMadeByStep } from '../inventory/made-by-step.ts';
+import { BACKUP_TAG } from '../model/owner-tags.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { ifConfigured } from './cloud-disks.ts';
@@ -75,7 +76,7 @@ async function lookAt(doubted: readonly Doubted[], began: number, world: ReadWor
   ]);
   const young = (disks ?? []).filter(({ createTime }) => isRecent(createTime));
   // a step makes a disk from the snapshot of another claim only after a person has chosen it
-  const ofOthers = young.filter(({ tags }) => tags[STEP_TAG] === undefined);
+  const ofOthers = young.filter((disk) => !isMadeByStep(disk));
   const snapshots = disks?.length ? await world.cloud.snapshots({ from: disks.map(({ id }) => id) }) : [];
   return {
     disks: disks && new Map(disks.filter(isThere).map((disk) => [disk.id, disk])),
@@ -140,7 +141,7 @@ function hasKnownData(disk: CloudVolume, one: Doubted, { ancestors, restores = [
   const known = left.flatMap(({ is, time, ids = [] }) => (is === 'disk' && time > began ? [] : ids));
   return (
     hasStayed ||
-    (isOwn && disk.tags[STEP_TAG] !== undefined) ||
+    (isOwn && isMadeByStep(disk)) ||
     isFilled(claim, restores, disk.createTime) ||
     isFromKnownSource(one) ||
     known.some((id) => ancestors.get(disk.id)?.includes(id))

@@ -1,6 +1,7 @@
 import { tagSpecification } from '../model/aws-tags.ts';
 import type { Change } from '../model/change.ts';
 import { labelOf } from '../model/object-ref.ts';
+import { CHANGE_TAG } from '../model/owner-tags.ts';
 import { commandLine } from '../model/quote.ts';
 import type { ChangeKind, Probe } from '../ports/change-kind.ts';
 import type { CloudSnapshot, CloudWrite } from '../ports/disks.ts';
@@ -11,9 +12,6 @@ import { valueAt } from './fields.ts';
 import { GO, stop } from './kube-target.ts';
 
 const body = BODIES['ec2/create-snapshot'];
-
-/** The planner's id of this very Change: the mark by which it is found again. */
-export const CHANGE_TAG = 'drctl/change';
 
 export interface SnapshotSpec {
   readonly volumeId: string;

@@ -44,7 +44,7 @@ export function kubeWriteOf(change: Change): KubeWrite | undefined {
 export { assertAllowed } from './allowed.ts';
 export { applyObject } from './kube-apply.ts';
 export { askPerson } from './human-task.ts';
-export { CHANGE_TAG, snapshotVolume } from './ec2-create-snapshot.ts';
+export { snapshotVolume } from './ec2-create-snapshot.ts';
 export { snapshotUsedBy, volumeFromSnapshot } from './ec2-create-volume.ts';
 export { detachedBy, detachVolume, isOff } from './ec2-detach.ts';
 export { createObject } from './kube-create.ts';

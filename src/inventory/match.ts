@@ -1,4 +1,4 @@
-import { STEP_TAG } from '../model/owner-tags.ts';
+import { isMadeByStep } from './made-by-step.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import {
   type Candidate,
@@ -149,7 +149,7 @@ function matchOne(
 /** The PersistentVolume of a disk that is gone stays Released. It does not count once the claim is on a disk that drctl has restored after it. */
 function withoutDead(all: readonly Candidate[], live: ClaimFacts | undefined): readonly Candidate[] {
   const disk = all.find(({ pv }) => pv?.phase === 'Bound' && pv.name === live?.volumeName)?.cloud;
-  if (disk?.snapshotId === undefined || disk.tags[STEP_TAG] === undefined) return all;
+  if (disk?.snapshotId === undefined || !isMadeByStep(disk)) return all;
   const isDead = ({ pv, cloud }: Candidate): boolean =>
     !cloud && ec2VolumeIdOf(pv?.handle) !== undefined && Date.parse(pv?.createdAt ?? '') < Date.parse(disk.createTime);
   return all.filter((one) => !isDead(one));

@@ -1,4 +1,4 @@
-import { STEP_TAG } from '../model/owner-tags.ts';
+import { isMadeByStep } from './made-by-step.ts';
 import { commandLine } from '../model/quote.ts';
 import { retainLine } from '../model/retain-line.ts';
 import type { ExpectedClaim, OwnVolume, Problem } from './candidate.ts';
@@ -110,7 +110,7 @@ function formatOfOriginal(
   impactAt: string | undefined,
 ): string | undefined {
   const isByHand =
-    isRestored(own, impactAt) && own.pv.restoredFrom === undefined && own.cloud?.tags[STEP_TAG] === undefined;
+    isRestored(own, impactAt) && own.pv.restoredFrom === undefined && !(own.cloud && isMadeByStep(own.cloud));
   // without a cloud, files may have been copied to another filesystem. A raw disk has no files.
   const mayBeRaw = !own.cloud && !isProvisioned(own.pv);
   const earlier = isByHand || mayBeRaw ? uses?.byClaim.get(`${namespace}/${name}`) : undefined;

@@ -1,4 +1,4 @@
-import { STEP_TAG } from '../model/owner-tags.ts';
+import { isMadeByStep } from './made-by-step.ts';
 import type { CloudReader, CloudSnapshot } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
 import { sourcesOf } from './copies.ts';
@@ -50,7 +50,7 @@ export async function rivalsOf(
   const usable = snapshots.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt));
   const byDisk = Map.groupBy(usable, ({ volumeId }) => volumeId);
   const restored = unproven.flatMap((disk): (readonly [string, string])[] => {
-    const isUnknown = disk.snapshotId !== undefined && !sources.has(disk.id) && !(STEP_TAG in disk.tags);
+    const isUnknown = disk.snapshotId !== undefined && !sources.has(disk.id) && !isMadeByStep(disk);
     if (isUnknown && isMadeAfter(disk.createTime, since))
       return [[disk.id, `its snapshot ${disk.snapshotId} is gone, or of another account`]];
     const { claim, taken = '', disk: original = '' } = sources.get(disk.id) ?? {};

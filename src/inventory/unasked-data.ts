@@ -65,7 +65,9 @@ function withClusters(all: readonly UnaskedData[]): UnaskedData[] {
     new Set(some.flatMap(({ cluster }) => cluster ?? [])).size > 1;
   const doubt = 'several clusters have data of that name; --lost-cluster says which is yours';
   return [...Map.groupBy(all, ({ was }) => was).values()].flatMap((some) =>
-    isMixed(some) ? some.map((one) => ({ ...one, doubt })) : some,
+    isMixed(some)
+      ? some.map((one) => ({ ...one, doubt: one.doubt === undefined ? doubt : `${doubt}. Also, ${one.doubt}` }))
+      : some,
   );
 }
 

@@ -38,6 +38,8 @@ export interface PodFacts {
   readonly isUnready?: true;
   /** The node that it was given, while it is still Pending. */
   readonly waitsOn?: string;
+  /** Its node, while it is Running. */
+  readonly runsOn?: string;
   readonly claims: readonly string[];
   /** Its controller: `StatefulSet kafka`. */
   readonly owner?: { readonly kind: string; readonly name: string; readonly uid: string };
@@ -86,11 +88,13 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const { name } = pod.metadata;
   const volumes = listAt(pod, 'spec', 'volumes');
   const ephemeral = volumes.flatMap((one) => (hasKey(one, 'ephemeral') ? `${name}-${textAt(one, 'name') ?? ''}` : []));
+  const [phase = '', node] = [textAt(pod, 'status', 'phase'), textAt(pod, 'spec', 'nodeName')];
   return {
     name,
-    ended: ['Succeeded', 'Failed'].includes(textAt(pod, 'status', 'phase') ?? ''),
+    ended: ['Succeeded', 'Failed'].includes(phase),
     ...(pod.metadata.deletionTimestamp !== undefined && { leaving: true as const }),
-    ...(textAt(pod, 'status', 'phase') === 'Pending' && definedOf({ waitsOn: textAt(pod, 'spec', 'nodeName') })),
+    ...(phase === 'Pending' && definedOf({ waitsOn: node })),
+    ...(phase === 'Running' && definedOf({ runsOn: node })),
     ...(isUnready(pod) && { isUnready: true as const }),
     claims: [...claimsMountedBy(volumes), ...ephemeral],
     ...(controller && { owner: { kind: controller.kind, name: controller.name, uid: controller.uid } }),

@@ -39,6 +39,9 @@ export const EARLIER_CLAIM_TAG = 'drctl/earlier-claim';
 /** drctl's own, on the snapshots and disks that it makes: `target/step`. Set in the creating call, so that none exists without it. */
 export const STEP_TAG = 'drctl/step';
 
+/** On drctl's snapshots: the id of the Change that took it, by which it is found again after a kill. */
+export const CHANGE_TAG = 'drctl/change';
+
 /** Under the IAM policy `AmazonEBSCSIDriverPolicyV2` the driver may attach only disks that have this tag (fact 80). It names no cluster. */
 export const DRIVER_MAY_USE = { 'ebs.csi.aws.com/cluster': 'true' } as const;
 

@@ -4,6 +4,7 @@ import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { labelOf, type ObjectRef } from '../model/object-ref.ts';
 import type { ExpectedObject, Finding } from '../model/proof.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
+import { isWorkload, workloadOf } from './workloads.ts';
 
 /** These have checks of their own, or a controller makes and removes them. */
 const UNWATCHED =
@@ -35,11 +36,21 @@ export async function expectedFindings(expected: readonly ExpectedObject[], kube
   );
   const found = await pLimit(8).map(watched, async (one): Promise<Finding[]> => {
     const live = await kube.get(one);
-    if (live && live.metadata.deletionTimestamp === undefined) return [];
+    if (live && live.metadata.deletionTimestamp === undefined) return stoppedFindings(live);
     const text = `${one.kind} ${one.namespace}/${one.name} was to be restored, and is ${live ? 'being deleted' : 'not there'}`;
     return [{ state: 'bad', text, look: `kubectl get ${one.kind.toLowerCase()} -n ${one.namespace}` }];
   });
   return found.flat();
+}
+
+/** One with claims is named beside its claims (workloads.ts). */
+function stoppedFindings(live: KubeObject): Finding[] {
+  if (!isWorkload(live) || live.kind === 'DaemonSet') return [];
+  const { label, name, wanted, stopped, mounts, claims = [] } = workloadOf(live);
+  if (wanted > 0 || stopped !== undefined || mounts.length + claims.length > 0) return [];
+  const text = `${label} was to be restored, and has 0 replicas. Has somebody stopped it?`;
+  const look = `kubectl get ${live.kind.toLowerCase()} -n ${live.metadata.namespace ?? ''} ${name}`;
+  return [{ state: 'unseen', text, look }];
 }
 
 function wrongWith(kind: string, live: KubeObject | undefined): string | undefined {

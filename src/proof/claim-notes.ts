@@ -12,6 +12,7 @@ import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
 import { counted } from '../model/counted.ts';
 import { REBOUND } from '../model/hold-mark.ts';
+import { isMadeByStep } from '../inventory/made-by-step.ts';
 import { OWNER_TAGS, STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
@@ -108,7 +109,7 @@ export function lossIn(claims: readonly ClaimFacts[], at: Indexed): Pick<Finding
     const isOfEarlierRun = Date.parse(disk?.createTime ?? pv?.createdAt ?? '') < Date.parse(at.began ?? '');
     // the step knows only the time of the last snapshot
     if (at.sources.get(disk?.id ?? '')?.isIndirect) return false;
-    return !isOfEarlierRun && (isRestoredByStep(claim) || disk?.tags[STEP_TAG] !== undefined);
+    return !isOfEarlierRun && (isRestoredByStep(claim) || (disk !== undefined && isMadeByStep(disk)));
   };
   const others = claims.filter((one) => !isOfStep(one));
   const notes = [

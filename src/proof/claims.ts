@@ -17,7 +17,7 @@ import { afterEarlierVolume } from './late-start.ts';
 import { withUnnamed } from './unnamed-cluster.ts';
 import { againstNotes } from './against-notes.ts';
 import { besideSnapshot } from './other-snapshots.ts';
-import { STEP_TAG } from '../model/owner-tags.ts';
+import { isMadeByStep } from '../inventory/made-by-step.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
 import { newNameText } from './new-name.ts';
@@ -221,7 +221,7 @@ function byDisk(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, a
     return { state: 'unseen', text, look: `aws ec2 describe-snapshots --snapshot-ids ${disk.snapshotId ?? ''}` };
   }
   // a step that made the disk has seen its snapshot, and a restore by Velero is judged by its backup
-  const isKnown = at.sources.has(id) || STEP_TAG in disk.tags || claim.restoredBy !== undefined || at.chosen.has(name);
+  const isKnown = at.sources.has(id) || isMadeByStep(disk) || claim.restoredBy !== undefined || at.chosen.has(name);
   if (isCopy && !isKnown && !at.waiting.has(claim.name)) {
     const text = `Claim ${name} is on volume ${id}, made from ${disk.snapshotId ?? ''}, which is gone or belongs to another account. So nothing tells how old its data is, and it may be empty. If it is right: --choose ${name}=${id}`;
     return { state: 'unseen', text, look };

@@ -6,13 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import {
   askPerson,
-  CHANGE_TAG,
   requestHttp,
   runCommand,
   snapshotVolume,
   tagResource,
   volumeFromSnapshot,
 } from '../../src/changes/index.ts';
+import { CHANGE_TAG } from '../../src/model/owner-tags.ts';
 import { awsCloud } from '../../src/clouds/aws/open.ts';
 import { openWorld, type World } from '../../src/world/index.ts';
 import { startEndpoint, zone, type Endpoint } from '../sandbox/ec2/endpoint.ts';

@@ -1,7 +1,6 @@
 import { partOf } from '../../src/actions/kube/compare.ts';
 import {
   applyObject,
-  CHANGE_TAG,
   createObject,
   deleteObject,
   patchObject,
@@ -9,6 +8,7 @@ import {
   snapshotVolume,
   tagResource,
 } from '../../src/changes/index.ts';
+import { CHANGE_TAG } from '../../src/model/owner-tags.ts';
 import type { Change } from '../../src/model/change.ts';
 import { type JsonObject, merged } from '../../src/model/json.ts';
 import type { ObjectRef } from '../../src/model/object-ref.ts';

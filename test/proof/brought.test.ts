@@ -33,3 +33,11 @@ it('the last look misses what a restore was to bring, though no manifest names i
     'bad: Deployment shop/web was to be restored, and is not there',
   ]);
 });
+
+it('the last look doubts a workload that a restore was to bring, and that has no replica', async () => {
+  const expected = [{ apiVersion: 'apps/v1', kind: 'Deployment', namespace: 'shop', name: 'web' }];
+  const objects = [...(WELL.objects ?? []), { ...make('apps/v1 Deployment shop/web'), spec: { replicas: 0 } }];
+  expect(wrongIn(await look({ ...WELL, objects }, [], { expected }))).toEqual([
+    'unseen: Deployment shop/web was to be restored, and has 0 replicas. Has somebody stopped it?',
+  ]);
+});

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { CHANGE_TAG } from '../../src/model/owner-tags.ts';
 import { isProven } from '../../src/model/proof.ts';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import { prove } from '../../src/proof/index.ts';
@@ -30,6 +31,15 @@ describe('the last look', () => {
       '1 of 1 claims of shop are Bound on their old volumes',
       '1 of 1 pods of shop are ready',
     ]);
+  });
+
+  it.each([
+    ['a step has made', {}, 0],
+    ['has the copied tags of a snapshot of drctl', { [CHANGE_TAG]: 'one' }, 1],
+  ])('a disk whose snapshot is gone, and that %s', async (_, more, doubts) => {
+    const tags = { ...OWN_TAGS, 'drctl/step': 'prod/disks', ...more };
+    const found = await look({ ...WELL, volumes: [disk('vol-0', { createTime: AFTER, snapshotId: 'snap-1', tags })] });
+    expect(wrongIn(found).filter((one) => one.includes('which is gone'))).toHaveLength(doubts);
   });
 
   it('counts a volume from a snapshot, or one that Velero filled, as restored', async () => {

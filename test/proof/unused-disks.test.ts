@@ -92,6 +92,19 @@ it.each([
 });
 
 it.each([
+  ['is attached there', heldBy('i-0a'), 0],
+  ['is attached nowhere', { state: 'available' }, 1],
+  ['is in use on a machine that EC2 does not name', {}, 0],
+  ['another machine has', heldBy('i-0b'), 1],
+])('a Ready pod with a disk that %s', async (_, more, count) => {
+  const ready = readyPod('db-0');
+  const pod = { ...ready, spec: { ...(ready['spec'] as object), nodeName: 'node-a' } };
+  const volume = pvObject({ claim: 'shop/data-db-0', uid: 'new', phase: 'Bound' });
+  const found = await look({ objects: [claim, volume, pod, nodeObject()], volumes: [disk('vol-0', more)] });
+  expect(wrongIn(found).filter((one) => one.includes('is not attached there'))).toHaveLength(count);
+});
+
+it.each([
   ['primary', 1],
   ['replica', 0],
 ])('a %s that a person has left out counts as %i loss', async (role, count) => {

@@ -21,6 +21,7 @@ import {
   MOVED_TAGS,
   OWNER_TAGS,
   RAW,
+  CHANGE_TAG,
   STEP_TAG,
   BOUND_TAG,
   USED_AS_TAG,
@@ -28,7 +29,7 @@ import {
 import type { Evidence } from '../../model/question.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
-import { CHANGE_TAG, snapshotVolume } from '../../changes/index.ts';
+import { snapshotVolume } from '../../changes/index.ts';
 import { unlessNoCloud } from '../../inventory/unless-no-cloud.ts';
 import { snapshotSourcesIn, snapshotsOfContents } from '../../inventory/volume-snapshots.ts';
 import {

@@ -137,6 +137,12 @@ export class Asker {
     this.#with.host.tell({ code: 'task.waiting', level: 'info', ...stepOf(question), data });
   }
 
+  /** Only the scenario of a sandbox answers a doubt. Somebody who rehearses must still see it. */
+  #tellOfDoubt(question: Question): void {
+    const because = `the scenario answers this, where a person would have to: ${question.text}`;
+    this.#with.host.tell({ code: 'warning', level: 'warning', ...stepOf(question), data: { because } });
+  }
+
   #numbered(question: Question): Question {
     const asked = this.#with.recorder.state.openQuestions.find((one) => one.question.id === question.id);
     return asked ? { ...question, number: asked.number } : question;
@@ -154,7 +160,10 @@ export class Asker {
     // Consent was given before anybody was asked: it does not wait for the question on screen.
     const consented = this.#with.standing(question);
     const judged = consented && judge(question, consented);
-    if (judged && 'answer' in judged) return this.#record(question, judged.answer, plan);
+    if (judged && 'answer' in judged) {
+      if (question.unforeseen) this.#tellOfDoubt(question);
+      return this.#record(question, judged.answer, plan);
+    }
     if (drain.active) return undefined;
     return new Promise((resolve, reject) => {
       this.#queue.push({

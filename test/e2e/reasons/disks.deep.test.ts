@@ -255,6 +255,17 @@ tryEach([
     mend: (blog) => blog.ec2.send(new DetachVolumeCommand({ VolumeId: blog.id('own') })),
   },
   {
+    name: 'somebody has torn the disk of a Ready pod from its machine',
+    says: /Pod blog\/reader runs on node .* is not attached there/,
+    before: withFiles,
+    async cause(blog) {
+      await blog.make(pod('reader', ['files']));
+      await blog.untilSays('Pod', 'reader', '"phase":"Running"');
+      await blog.ec2.send(new DetachVolumeCommand({ VolumeId: blog.id('own'), Force: true }));
+    },
+    mend: (blog) => blog.remove('Pod', 'reader'),
+  },
+  {
     name: 'this cluster had the disk before the other one was lost',
     says: /which this cluster had before old was lost/,
     ...standby((blog) => ebs(blog.id('own'))),
