@@ -124,7 +124,7 @@ export type Planned =
       readonly wrong?: string;
       /** What to know before it is approved, as one sentence without a full stop: the plan says it. */
       readonly mind?: string;
-      /** It waits for a name that nothing has, unless an earlier step makes it. A plan says its `mind` behind other steps too. */
+      /** It waits for an object that is missing or stopped, unless an earlier step makes or starts it. A plan says its `mind` behind other steps too. */
       readonly lasting?: 'name';
       /** Why it is not safe to write the same at once, as the undo of the opposite step does. One sentence without a full stop. */
       readonly ifAtOnce?: string;

@@ -150,15 +150,21 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       ],
       lasting: true,
     };
-  if (seen.isOff && given.stage === 'ready') return waitForStart(given);
+  if (seen.isOff && given.stage === 'ready') return waitForStart(given, seen.size);
   return 'facts' in seen ? planVolumes(given, seen.facts, situation) : planReady(given, seen.states);
 }
 
-/** A wait and no block: an earlier step, or a person, may still start the members. */
-function waitForStart({ namespace, statefulSet, members }: Input): Planned {
+/** A wait and no block: an earlier step, or a person, may still start the members. `kube/start` starts only what drctl has stopped, so the plan warns of any other set. */
+function waitForStart({ namespace, statefulSet, members }: Input, size: number): Planned {
   const key = `StatefulSet ${namespace}/${statefulSet}`;
   const because = `${key} has 0 replicas. Once each member has its own volume, start them: kubectl -n ${namespace} scale statefulset/${statefulSet} --replicas=${members}`;
-  return { effect: 'changes', items: [waitFor(key, because)], because: `${key} has 0 replicas` };
+  const mind = `somebody has stopped ${key}. Unless an earlier step starts it, the run waits for you to do that`;
+  return {
+    effect: 'changes',
+    items: [waitFor(key, because)],
+    because: `${key} has 0 replicas`,
+    ...(size === 0 && { mind, lasting: 'name' }),
+  };
 }
 
 function planVolumes(given: Input, facts: Facts, situation: Situation): Planned {

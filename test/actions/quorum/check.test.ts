@@ -301,3 +301,21 @@ it.each([
     expect(itemsOf(planned)[0]?.because?.includes('scale statefulset/etcd --replicas=3')).toBe(isTold);
   },
 );
+
+it.each([
+  [{}, true],
+  [{ 'drctl/rebind-replicas': '3' }, false],
+])('the plan warns of a set without replicas, unless drctl has stopped it: %j', async (annotations, warns) => {
+  const metadata = { namespace: 'shop', name: 'etcd', annotations };
+  const objects = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec: { replicas: 0 } }];
+  const input = {
+    namespace: 'shop',
+    service: 'etcd',
+    statefulSet: 'etcd',
+    members: 3,
+    stage: 'ready',
+    url: 'http://{member}/',
+  };
+  const http = () => Promise.reject(new DrctlError('CannotSee', 'target', 'refused'));
+  expect('mind' in (await planIn(quorumCheck, input, { objects, http }))).toBe(warns);
+});
