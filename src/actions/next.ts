@@ -1,6 +1,6 @@
 import type { Situation } from '../model/action.ts';
 import { snapshotsCommand } from '../model/owner-tags.ts';
-import { commandLine } from '../model/quote.ts';
+import { commandLine, quoted } from '../model/quote.ts';
 import { shortRun } from '../model/short-run.ts';
 
 /** What a person types first when a step is blocked by an object: the line that shows it. */
@@ -24,7 +24,7 @@ export function showKindOf({
 }
 
 export function snapshotsLine(volumes: readonly string[]): string {
-  return `look for snapshots: aws ec2 describe-snapshots --owner-ids self --filters Name=volume-id,Values=${volumes.join(',')}`;
+  return `look for snapshots: aws ec2 describe-snapshots --owner-ids self --filters ${quoted(`Name=volume-id,Values=${volumes.join(',')}`)}`;
 }
 
 export function snapshotsOf(namespace: string): string {

@@ -1,4 +1,5 @@
 import { isJsonObject } from '../model/json.ts';
+import { plainName } from '../model/quote.ts';
 
 /** What stands at a path of an untyped object; undefined where the path ends early. An array is entered by index. */
 export function fieldOf(object: unknown, ...path: readonly (string | number)[]): unknown {
@@ -11,10 +12,21 @@ export function fieldOf(object: unknown, ...path: readonly (string | number)[]):
   return value;
 }
 
-/** A non-empty text at the path. Kubernetes writes an unset text as absent or as `""`; both read as undefined. */
+/**
+ * A non-empty text at the path. Kubernetes writes an unset text as absent or as `""`; both read as undefined.
+ * A field that names another object is read as a `plainName`: the API server checks few of these.
+ */
 export function textAt(object: unknown, ...path: readonly (string | number)[]): string | undefined {
   const value = fieldOf(object, ...path);
-  return typeof value === 'string' && value !== '' ? value : undefined;
+  if (typeof value !== 'string' || value === '') return undefined;
+  return isReference(path) ? plainName(value) : value;
+}
+
+const REFERENCE = /^(?:name|namespace|kind|snapshotHandle|storageLocation)$|Name(?:space)?$/;
+
+/** The templates of Argo CD have placeholders in `metadata` and `destination`, and its clusters may have any name. */
+function isReference(path: readonly (string | number)[]): boolean {
+  return REFERENCE.test(String(path.at(-1))) && !path.includes('metadata') && !path.includes('destination');
 }
 
 export function numberAt(object: unknown, ...path: readonly (string | number)[]): number | undefined {

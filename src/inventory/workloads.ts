@@ -1,4 +1,4 @@
-import { commandLine } from '../model/quote.ts';
+import { commandLine, plainName } from '../model/quote.ts';
 import { OPERATORS } from './operators/index.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { statusConditionOf, listAt, numberAt, textAt } from './fields.ts';
@@ -47,12 +47,17 @@ export interface PodFacts {
 
 function ownerOfSet({ metadata: { ownerReferences, labels = {} } }: KubeObject): SetOwner | undefined {
   const owner = ownerReferences?.find(({ controller }) => controller === true);
-  if (owner) return { apiVersion: owner.apiVersion, kind: owner.kind, name: owner.name, uid: owner.uid };
+  if (owner) return { apiVersion: owner.apiVersion, ...ownerNamed(owner) };
   const [labelled] = OPERATORS.flatMap(({ versions: [apiVersion], kind, databaseOfSet }) => {
     const name = databaseOfSet?.(labels);
     return name === undefined ? [] : { apiVersion, kind, name };
   });
   return labelled;
+}
+
+/** The API server takes any text for the kind and the name of an owner. */
+function ownerNamed({ kind, name, uid }: Readonly<Record<'kind' | 'name' | 'uid', string>>) {
+  return { kind: plainName(kind), name: plainName(name), uid };
 }
 
 /** Whether the set belongs to this resource. One that is made again under the name is not the owner that a reference names. */
@@ -97,7 +102,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     ...(phase === 'Running' && definedOf({ runsOn: node })),
     ...(isUnready(pod) && { isUnready: true as const }),
     claims: [...claimsMountedBy(volumes), ...ephemeral],
-    ...(controller && { owner: { kind: controller.kind, name: controller.name, uid: controller.uid } }),
+    ...(controller && { owner: ownerNamed(controller) }),
   };
 }
 

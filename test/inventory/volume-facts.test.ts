@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { snapshotsLine } from '../../src/actions/next.ts';
 import { claimFactsOf } from '../../src/inventory/claim.ts';
 import { fieldOf, listAt, numberAt, textAt } from '../../src/inventory/fields.ts';
 import { pvFactsOf } from '../../src/inventory/persistent-volume.ts';
 import { bytesOf, gibOf } from '../../src/inventory/quantity.ts';
 import { ec2VolumeIdOf, normaliseHandle } from '../../src/inventory/volume-handle.ts';
+import { podFactsOf } from '../../src/inventory/workloads.ts';
 import { claimObject, pvObject } from './objects.ts';
 
 describe('one spelling for one volume', () => {
@@ -106,5 +108,33 @@ describe('paths into untyped objects', () => {
     expect(fieldOf(null, 'a')).toBeUndefined();
     expect(listAt(object, 'a')).toEqual([]);
     expect(fieldOf(object, 'constructor')).toBeUndefined();
+  });
+});
+
+describe('a name that goes into commands', () => {
+  const HOSTILE = 'x;rm -rf $(pwd) `id` "a" \'b\' >c|d&\ne';
+
+  it.each([
+    ['spec', 'claimRef', 'name'],
+    ['spec', 'claimRef', 'namespace'],
+    ['spec', 'volumeName'],
+    ['spec', 'backupName'],
+    ['spec', 'storageLocation'],
+    ['status', 'snapshotHandle'],
+    ['persistentVolumeClaim', 'claimName'],
+    ['roleRef', 'kind'],
+  ])('is one plain word, whatever %s.%s says', (...path) => {
+    const object = path.reduceRight<unknown>((value, key) => ({ [key]: value }), HOSTILE);
+    expect(textAt(object, ...path)).toMatch(/^[\w-]+$/);
+  });
+
+  it('is so for the owner of a pod too', () => {
+    const ownerReferences = [{ apiVersion: 'v1', kind: HOSTILE, name: HOSTILE, uid: 'u', controller: true }];
+    const { owner } = podFactsOf({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', ownerReferences } });
+    expect(`${owner?.kind}${owner?.name}`).toMatch(/^[\w-]+$/);
+  });
+
+  it('is quoted where it is the handle of a volume', () => {
+    expect(snapshotsLine(['x;rm y'])).toMatch(/ 'Name=volume-id,Values=x;rm y'$/);
   });
 });
