@@ -1,8 +1,10 @@
+import { deploysElsewhere, type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { isWrittenByArgoCd } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { FLUX_DEPLOYERS } from '../../inventory/flux.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { otherMarkOf } from '../elsewhere.ts';
+import type { Whose } from './clusters.ts';
 
 /** An Application, with the name that the commands of Argo CD give it. */
 export interface Named {
@@ -10,8 +12,11 @@ export interface Named {
   readonly name: string;
 }
 
-/** Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. Who deploys its ApplicationSet counts too: if that prunes the set, the Application goes with it. */
-export function parentsOf({ object, name }: Named, all: readonly Named[]): string[] {
+/**
+ * Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. Who deploys its ApplicationSet counts too:
+ * if that prunes the set, the Application goes with it. What an Application lists on another cluster only has the same name.
+ */
+export function parentsOf({ object, name }: Named, all: readonly Named[], whose: (to: Destination) => Whose): string[] {
   const { metadata } = object;
   const names = new Set(all.map((one) => one.name));
   // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
@@ -28,8 +33,11 @@ export function parentsOf({ object, name }: Named, all: readonly Named[]): strin
         (textAt(one, 'namespace') ?? metadata.namespace) === metadata.namespace,
     ),
   );
+  const here = listing.filter(
+    (other) => !deploysElsewhere(other.object) || whose(statedDestinationOf(other.object)) !== 'other',
+  );
   // a mark says `team-a_shop` for an Application outside the namespace of Argo CD
-  const found = [...marked.map((mark) => mark?.replace('_', '/')), ...listing.map((one) => one.name)];
+  const found = [...marked.map((mark) => mark?.replace('_', '/')), ...here.map((one) => one.name)];
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
 }
 

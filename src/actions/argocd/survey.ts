@@ -335,7 +335,7 @@ function factsOf(
     ...(annotations[UNFREEZING] !== undefined && { unfreezing: annotations[UNFREEZING] }),
     ...(set === undefined ? { operator: operatorOver(object) } : { set }),
     ...(flux !== undefined && { flux }),
-    parents: parentsOf({ object, name }, all),
+    parents: parentsOf({ object, name }, all, whose),
     missingBelow: missingBelow(object, all),
     sync: textAt(object, 'status', 'sync', 'status') ?? 'Unknown',
     ...(blind !== undefined && { blind }),

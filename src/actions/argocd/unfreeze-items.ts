@@ -32,7 +32,11 @@ export function itemsOf(
   const isCompared = (one: ApplicationFacts): boolean =>
     !standstill(one) &&
     (!one.isRead ||
-      (isFresh(one, requests(one), now) && !one.refreshing && one.comparedNow && isComparedSinceFreeze(one, now)));
+      (isFresh(one, requests(one), now) &&
+        !one.refreshing &&
+        !one.skipped &&
+        one.comparedNow &&
+        isComparedSinceFreeze(one, now)));
   // one that is above a healer cannot go first: it is enough that nothing speaks against it
   const ofSets = applications.filter(
     (one) => one.set !== undefined && isOursAlone(one) && !(healers.has(one.name) && isCompared(one)),
@@ -103,7 +107,8 @@ function applicationItem(
   if (isControllerStopped)
     return wait('waits for the application controller of Argo CD to run: it must compare first', changes);
   if (!isAsked) return { key, changes, ready: 1, because: 'Argo CD compares with Git again first' };
-  if (one.refreshing) {
+  // whoever has taken the request off an Application that is skipped, it was not Argo CD
+  if (one.refreshing || one.skipped) {
     const skipped = one.skipped ? `, which ${SKIP_RECONCILE} on it forbids: take that annotation off` : '';
     return wait(`waits for Argo CD to have compared${skipped}`);
   }

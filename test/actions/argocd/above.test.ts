@@ -22,6 +22,20 @@ it('stops who deploys the ApplicationSet of an Application, and starts it again'
   expect(hub.acting).toEqual(['root', 'shop', 'other']);
 });
 
+it.each(['Application', 'ApplicationSet'])(
+  'leaves alone who deploys an %s of the same name to another cluster',
+  async (kind) => {
+    const resources = [{ kind, name: 'shop', namespace: 'argocd' }];
+    const hub = new Hub(
+      controller(SETS, 'Deployment'),
+      app('west-root', { server: WEST, namespace: 'argocd', status: { resources } }),
+      app('shop', { server: EAST, set: 'shop' }),
+    );
+    await hub.carryOut('freeze', ALL, of('east'));
+    expect(hub.acting).toEqual(['west-root']);
+  },
+);
+
 it('names an app of apps that has lost its child, and a Flux beside Argo CD on a hub', async () => {
   const labels = { 'kustomize.toolkit.fluxcd.io/name': 'apps', 'kustomize.toolkit.fluxcd.io/namespace': 'flux-system' };
   const hub = new Hub(app('root', { namespace: 'argocd' }), marked(app('addons', { server: EAST }), { labels }));

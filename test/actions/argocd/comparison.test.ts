@@ -162,3 +162,14 @@ it.each([
   await hub.carryOut('unfreeze', ALL, HERE);
   expect(hub.acting).toEqual(acting);
 });
+
+it('argocd/unfreeze takes no comparison of an Application that Argo CD skips, though its request is gone', async () => {
+  const hub = new Hub(app('shop'));
+  await hub.carryOut('freeze', ALL, HERE);
+  hub.objects = hub.objects.map((one) => {
+    const annotations = { ...one.metadata.annotations, 'argocd.argoproj.io/skip-reconcile': 'true' };
+    return one.kind === 'Application' ? { ...one, metadata: { ...one.metadata, annotations } } : one;
+  });
+  await hub.carryOut('unfreeze', ALL, HERE);
+  expect(hub.acting).toEqual([]);
+});
