@@ -4,7 +4,7 @@ import type { Situation } from '../model/action.ts';
 import type { OwnCluster } from '../model/target.ts';
 import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
 import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
-import { claimFactsOf } from './claim.ts';
+import { type ClaimFacts, claimFactsOf } from './claim.ts';
 import { isChosenFor } from './choices.ts';
 import { clusterNamesOf, diskOwnerOf, hasCopiedTags, type ClusterNames, type DiskOwner } from './disk-owner.ts';
 import { pvFactsOf, type PvFacts } from './persistent-volume.ts';
@@ -28,6 +28,8 @@ export interface OwnedSnapshot {
   readonly owner: DiskOwner;
 }
 
+type Asking = Pick<ClaimFacts, 'namespace' | 'name' | 'phase' | 'volumeName'>;
+
 export interface DiskScope {
   /** These volumes, as far as they are there. */
   readonly ids: readonly string[];
@@ -36,8 +38,8 @@ export interface DiskScope {
   readonly claims?: readonly string[];
   /** And those that were made for any claim at all. */
   readonly everyNamespace?: boolean;
-  /** Names of PersistentVolumes that claims here ask for: one that is gone may have stood on one of the volumes. */
-  readonly asked: readonly (string | undefined)[];
+  /** The claims here. A PersistentVolume that one of them names may be gone, and may have stood on one of the volumes. */
+  readonly asked: readonly Asking[];
   readonly endpoint: Situation['endpoint'];
   /** The target's own cluster, where it is pinned. */
   readonly cluster?: OwnCluster | undefined;
@@ -65,7 +67,10 @@ export async function disksOfNamespace(
   const kube = world.kube(endpoint);
   const [live, asked] = await Promise.all([
     kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
-    kube.facts('v1', 'PersistentVolumeClaim', { namespace }, (claim) => claimFactsOf(claim).volumeName),
+    kube.facts('v1', 'PersistentVolumeClaim', { namespace }, (claim): Asking => {
+      const { name, phase, volumeName } = claimFactsOf(claim);
+      return { namespace, name, phase, ...(volumeName !== undefined && { volumeName }) };
+    }),
   ]);
   const saved = withSaved([], situation).map(pvFactsOf);
   const pvs = [...live, ...saved.filter(({ handle }) => !live.some((one) => one.handle === handle))];
@@ -211,17 +216,39 @@ export function isThere({ state }: CloudVolume): boolean {
 
 /** EC2 volumes by id and by the claim that they were made for, and whose each is. `pvs` are all of the cluster. */
 export async function disksIn(cloud: CloudReader, pvs: readonly PvFacts[], scope: DiskScope): Promise<Disk[]> {
-  const volumes = await volumesIn(cloud, scope);
+  const there = new Set(pvs.map(({ name }) => name));
+  const bereft = scope.asked.filter(({ volumeName }) => volumeName !== undefined && !there.has(volumeName));
+  const volumes = await withDisksOf(bereft, await volumesIn(cloud, scope), cloud, scope);
   const own = await clusterNames(cloud, volumes, pvs, scope.endpoint === 'cluster' ? scope.cluster : undefined);
   const standing = new Map(pvs.map((pv) => [ec2VolumeIdOf(pv.handle), pv]));
-  const there = new Set(pvs.map(({ name }) => name));
-  const asked = new Set(scope.asked.filter((name) => name !== undefined && !there.has(name)));
+  const asked = new Set(bereft.map(({ volumeName }) => volumeName));
   return volumes.map((volume) => {
     const pv = standing.get(volume.id);
     // the name of a PersistentVolume that was made for a claim holds the claim's uid: no other cluster has one like it
     const lost = asked.has(volume.madeFor.pv) ? volume.madeFor.pv : undefined;
     return { volume, owner: diskOwnerOf(volume, pv?.name ?? lost, own), ...(pv && { pv }) };
   });
+}
+
+/**
+ * A driver may write on a disk only the name of its PersistentVolume (fact 45). If that is gone, its Lost claim still has the name.
+ * Such a disk comes back as if it had the tags of that claim.
+ */
+async function withDisksOf(
+  bereft: readonly Asking[],
+  found: CloudVolume[],
+  cloud: CloudReader,
+  scope: DiskScope,
+): Promise<CloudVolume[]> {
+  const lost = bereft.filter(({ phase, name }) => phase === 'Lost' && (scope.claims?.includes(name) ?? true));
+  const claims = new Map(lost.map((one) => [one.volumeName ?? '', one]));
+  for (const { madeFor } of found) if (madeFor.name !== undefined) claims.delete(madeFor.pv ?? '');
+  if (claims.size === 0 || !tagFilterOf(scope)) return found;
+  const more = (await cloud.volumes({ madeAs: [...claims.keys()] })).flatMap((disk) => {
+    const claim = disk.madeFor.name === undefined ? claims.get(disk.madeFor.pv ?? '') : undefined;
+    return claim ? { ...disk, madeFor: { ...disk.madeFor, namespace: claim.namespace, name: claim.name } } : [];
+  });
+  return [...new Map([...found, ...more].map((disk) => [disk.id, disk])).values()];
 }
 
 /**

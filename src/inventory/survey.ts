@@ -151,10 +151,9 @@ async function cloudFacts(
 ): Promise<CloudFacts> {
   const standing = volumes.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []);
   const ids = [...new Set([...standing, ...(scope.disks ?? [])])];
-  const asked = claims.map(({ volumeName }) => volumeName);
   const [disks, allNoted, moved] = await Promise.all([
     disksIn(world.cloud, pvs, {
-      asked,
+      asked: claims,
       ...scope,
       ids,
       everyNamespace: scope.namespace === undefined,

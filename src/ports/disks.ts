@@ -19,6 +19,8 @@ export interface CloudFilter {
   readonly from?: readonly string[];
   /** Noted as made for claims of this namespace, or for these of them; or for any claim at all. */
   readonly madeFor?: { readonly namespace: string; readonly names?: readonly string[] } | 'any';
+  /** Noted as made for PersistentVolumes of these names. */
+  readonly madeAs?: readonly string[];
   /** Tag key to accepted values. */
   readonly tags?: Readonly<Record<string, readonly string[]>>;
   /** With a tag of this key, whatever it says. */

@@ -129,7 +129,11 @@ function asked<T extends Noted & { readonly id: string }>(
   );
 }
 
-function hasTags({ madeFor, tags }: Noted, { madeFor: claims, tags: wanted = {}, tagged }: CloudFilter): boolean {
+function hasTags(
+  { madeFor, tags }: Noted,
+  { madeFor: claims, madeAs, tags: wanted = {}, tagged }: CloudFilter,
+): boolean {
+  if (madeAs && !madeAs.includes(madeFor.pv ?? '')) return false;
   const isTheirs =
     claims === undefined ||
     (claims === 'any'

@@ -3,7 +3,7 @@ import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume, Noted } from
 import { CannotSee } from '../../world/trouble.ts';
 import { codeOf } from './failures.ts';
 import type { AskCloud } from './ask.ts';
-import { isMadeFor, madeForSearches, notedIn, type TagFilter } from './tags.ts';
+import { isMadeFor, MADE_AS, madeForSearches, notedIn, type TagFilter } from './tags.ts';
 import { commandOf } from './writes.ts';
 
 /** Values that one EC2 filter takes, and what one page holds at most. */
@@ -93,12 +93,13 @@ async function allPages<T>(
 }
 
 async function inChunks<T extends Noted & { readonly id: string }>(
-  { ids, from, madeFor, tags, tagged }: CloudFilter,
+  { ids, from, madeFor, madeAs, tags, tagged }: CloudFilter,
   names: { readonly ids: string; readonly from: string },
   read: (filters: Filter[]) => Promise<T[]>,
 ): Promise<T[]> {
   const named = [
     ...Object.entries(tags ?? {}).map(([key, values]) => [`tag:${key}`, values] as const),
+    ...(madeAs ? [[`tag:${MADE_AS}`, madeAs] as const] : []),
     ...(tagged === undefined ? [] : [['tag-key', [tagged]] as const]),
     ...(from ? [[names.from, from] as const] : []),
     ...(ids ? [[names.ids, ids] as const] : []),

@@ -33,7 +33,7 @@ function nameIn(text: string | undefined): string | undefined {
 }
 
 /** The CSI driver always writes the name of the PersistentVolume here, and the claim only where it was told to (fact 45). */
-const MADE_AS = 'CSIVolumeName';
+export const MADE_AS = 'CSIVolumeName';
 
 /** The tags that name a cluster (fact 46). `ebs.csi.aws.com/cluster` is always "true" and names none. */
 const NAMED_BY_VALUE = ['KubernetesCluster', 'ebs.csi.aws.com/cluster-name', AUTO_MODE_TAG, CLUSTER_TAG];

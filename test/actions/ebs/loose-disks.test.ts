@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ebsMark } from '../../../src/actions/ebs/mark.ts';
 import { ebsSnapshot } from '../../../src/actions/ebs/snapshot.ts';
 import { unfinishedIn, waitingAnywhere } from '../../../src/actions/unfinished.ts';
-import { ec2Volume, ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
+import { claimObject, ec2Volume, ec2VolumeFor, pvObject } from '../../inventory/objects.ts';
 import { type Still, stillWorld } from '../../inventory/still-world.ts';
 import { changesIn, planIn } from '../planning.ts';
 
@@ -16,6 +16,16 @@ describe('a disk whose tags do not name its claim', () => {
     expect(changesIn(tagged)[0]?.after).toEqual({ tags: HELD });
     const released = await mark({ objects, volumes: [ec2Volume('vol-0', { tags: HELD })] }, 'released');
     expect(changesIn(released)[0]?.after).toEqual({ tags: { 'drctl/do-not-delete': null, 'drctl/last-claim': null } });
+  });
+
+  it.each([
+    ['Lost', 1],
+    ['Pending', 0],
+  ])('is found by the name of its PersistentVolume, where that is gone and its claim is %s', async (phase, count) => {
+    const objects = [claimObject({ phase, volumeName: 'pvc-1' })];
+    const world = { objects, volumes: [ec2Volume('vol-0', { tags: { CSIVolumeName: 'pvc-1' } })] };
+    for (const planned of [await mark(world), await planIn(ebsSnapshot, { namespace: 'shop' }, world)])
+      expect(planned.effect === 'changes' ? changesIn(planned) : []).toHaveLength(count);
   });
 
   it('gets only the do-not-delete tag where EC2 has no room for both', async () => {
