@@ -17,7 +17,14 @@ export async function bindingsOfNewRoles(changes: readonly Change[], kube: KubeR
   const lists = [
     ...[...namespaces].map((namespace) => kube.list(`${RBAC}/v1`, 'RoleBinding', { namespace })),
     ...(made.some(({ kind }) => kind === 'ClusterRole') ? BINDINGS.map((kind) => kube.list(`${RBAC}/v1`, kind)) : []),
-    ...(made.some(({ kind }) => kind.startsWith('ClusterRole')) ? [kube.list(`${RBAC}/v1`, 'ClusterRole')] : []),
+    ...(made.some((one) => one.kind === 'ClusterRole' || reachesAll(one))
+      ? [kube.list(`${RBAC}/v1`, 'ClusterRole')]
+      : []),
   ];
   return (await Promise.all(lists.map((list) => unlessForbidden(list, [])))).flat();
+}
+
+/** Whether a binding gives its role over the whole cluster. In kube-system, a role reaches the accounts of Kubernetes' own controllers. */
+export function reachesAll({ kind, namespace }: { readonly kind: string; readonly namespace?: string }): boolean {
+  return kind === 'ClusterRoleBinding' || (kind === 'RoleBinding' && namespace === 'kube-system');
 }

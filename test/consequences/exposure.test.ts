@@ -8,6 +8,7 @@ describe('an object that lets somebody in', () => {
   test.each([
     ['mounts its node', pod({ volumes: [{ name: 'node', hostPath: { path: '/' } }] })],
     ['is privileged', pod({ containers: [{ name: 'a', securityContext: { privileged: true } }] })],
+    ['may set the clock', pod({ containers: [{ securityContext: { capabilities: { add: ['CAP_SYS_TIME'] } } }] })],
     ['sees the processes of its node', pod({ hostPID: true })],
     ['is part of its Windows node', pod({ securityContext: { windowsOptions: { hostProcess: true } } })],
     [
@@ -16,6 +17,28 @@ describe('an object that lets somebody in', () => {
     ],
   ])('a Pod that %s', (_, change) => {
     expect(after([], change)).toEqual(['Pod shop/tool: exposes']);
+  });
+
+  test('not a database that locks its memory', () => {
+    expect(after([], pod({ containers: [{ securityContext: { capabilities: { add: ['IPC_LOCK'] } } }] }))).toEqual([]);
+  });
+
+  test.each(['/.', '/./etc', '/var//lib/kubelet', '/var/lib/etcd/member'])('a local volume at %s', (path) => {
+    const spec = { local: { path }, persistentVolumeReclaimPolicy: 'Retain' };
+    expect(after([], applying({ ...make('v1 PersistentVolume node'), spec }, true))).toHaveLength(1);
+  });
+
+  test.each([
+    ['kube-system', 1],
+    ['shop', 0],
+  ])('a role with all rights, bound in %s', (namespace, count) => {
+    const rules = [{ apiGroups: ['*'], resources: ['*'], verbs: ['*'] }];
+    const role = { ...make('rbac.authorization.k8s.io/v1 ClusterRole all'), rules };
+    const binding = {
+      ...make(`rbac.authorization.k8s.io/v1 RoleBinding ${namespace}/all`),
+      roleRef: { kind: 'ClusterRole', name: 'all' },
+    };
+    expect(after([role], applying(binding, true))).toHaveLength(count);
   });
 
   test('a CronJob, a patch of a Deployment, and roles', () => {

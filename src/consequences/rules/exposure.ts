@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { kubeWriteOf } from '../../changes/index.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
@@ -5,7 +6,7 @@ import { selects } from '../../inventory/label-selector.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { BINDINGS, RBAC } from '../bindings.ts';
+import { BINDINGS, RBAC, reachesAll } from '../bindings.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
@@ -69,7 +70,7 @@ function boundBefore({ endpoint, object: role }: Thing, view: ClusterView): stri
 
 /** A role that leads to all rights may have any name. */
 function givenBy({ object: binding }: Thing, view: ClusterView): string[] {
-  if (binding.kind !== 'ClusterRoleBinding') return [];
+  if (!reachesAll({ ...binding.metadata, kind: binding.kind })) return [];
   return view
     .ofKind(RBAC, 'ClusterRole')
     .filter(({ object }) => binds(binding, object))
@@ -108,14 +109,15 @@ function openingsOf({ object }: Thing): string[] {
   if (object.kind === 'CustomResourceDefinition') return [];
   const found = new Set<string>();
   const folder = object.kind === 'PersistentVolume' ? textAt(object, 'spec', 'local', 'path') : undefined;
-  if (folder !== undefined && OF_SYSTEM.test(folder)) found.add(`it mounts ${folder} of its node`);
+  if (folder !== undefined && [folder, posix.normalize(folder)].some((one) => OF_SYSTEM.test(one)))
+    found.add(`it mounts ${folder} of its node`);
   search(object['spec'], found);
   return [...found];
 }
 
 /** A local volume is mostly a disk for data. These folders are the node's own. */
 const OF_SYSTEM =
-  /(?:^|\/)\.\.(?:\/|$)|^\/+(?:(?:var(?:\/lib)?|home)\/*)?$|^\/+(?:etc|root|proc|sys|boot|usr|bin|run|var\/run|var\/lib\/(?:kubelet|containerd|docker))(?:\/|$)/;
+  /(?:^|\/)\.\.(?:\/|$)|^\/+(?:(?:var(?:\/lib)?|home)\/*)?$|^\/+(?:etc|root|proc|sys|boot|usr|bin|run|var\/run|var\/lib\/(?:kubelet|containerd|docker|etcd))(?:\/|$)/;
 
 const POD_FIELDS: Readonly<Record<string, string>> = {
   hostPID: 'it sees every process of its node',
@@ -124,7 +126,9 @@ const POD_FIELDS: Readonly<Record<string, string>> = {
   privileged: 'it runs as root of its node (privileged)',
   hostProcess: 'it runs as a process of its Windows node (hostProcess)',
 };
-const CAPABILITIES = /^(?:CAP_)?(?:ALL|SYS_ADMIN|SYS_PTRACE|SYS_MODULE|SYS_RAWIO|DAC_READ_SEARCH|NET_ADMIN|BPF)$/i;
+/** Those of the baseline of the Pod Security Standards, and four that databases ask for. Each other one may reach the node. */
+const OWN_CAPABILITIES =
+  /^(?:CAP_)?(?:AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT|IPC_LOCK|NET_RAW|SYS_NICE|SYS_RESOURCE)$/i;
 
 /** Wherever a pod's spec stands in it: in a Pod, a Deployment, a CronJob or a custom resource. */
 function search(value: unknown, found: Set<string>): void {
@@ -139,7 +143,8 @@ function search(value: unknown, found: Set<string>): void {
     if (key === 'hostPath' && isJsonObject(field)) found.add(`it mounts ${textAt(field, 'path') ?? '/'} of its node`);
     if (key === 'capabilities')
       for (const one of listAt(field, 'add'))
-        if (typeof one === 'string' && CAPABILITIES.test(one)) found.add(`it may act on its node (capability ${one})`);
+        if (typeof one === 'string' && !OWN_CAPABILITIES.test(one))
+          found.add(`it may act on its node (capability ${one})`);
     search(field, found);
   }
 }
