@@ -73,6 +73,8 @@ export interface ApplySeen {
   readonly places: readonly string[];
   /** A namespace that is needed, is not there, and is made by no manifest. Absent where this step leaves namespaces to others. */
   readonly homeless?: string;
+  /** The namespaces that the manifests have as objects, whichever step applies them. */
+  readonly described: readonly string[];
   /** Words of `only` that no manifest answers to. */
   readonly unmatched: readonly string[];
   /** Objects that two files define differently. */
@@ -141,6 +143,7 @@ export async function observeApply(
     wanted,
     namespaces,
     makes: makesOf(placed),
+    described: objects.flatMap(({ kind, metadata }) => (kind === 'Namespace' ? metadata.name : [])),
     places: placesOf(own.map(({ object }) => object)),
     unmatched,
     twice,

@@ -58,6 +58,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
     ),
   ];
   const unfilled = placeholderText(open);
+  const homeless = seen.homeless ?? otherHomeless(seen, situation);
   if (refused.length > 0)
     return {
       ...blocked(refused),
@@ -68,8 +69,8 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
       }),
       ...(unfilled !== undefined && { mind: unfilled }),
       ...(never && { mind: `The run may stop at a manifest: ${never}` }),
-      ...(seen.homeless !== undefined && {
-        mind: `Namespace ${seen.homeless} does not exist, and no manifest of ${given.path} makes it. Add one, or create it first: ${createLine(seen.homeless)}`,
+      ...(homeless !== undefined && {
+        mind: `Namespace ${homeless} does not exist, and no manifest of ${given.path} makes it. Add one, or create it first: ${createLine(homeless)}`,
       }),
       foreseen: open.map((one) => foreseenOf(one, given, situation)),
     };
@@ -96,6 +97,12 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
     because: `${open.length} of ${seen.wanted.length} objects are missing or differ${hooksText(seen)}`,
     evidence: evidenceOf(seen, given),
   };
+}
+
+/** An earlier step may bring back the namespace that the run is about. Hardly any makes another one. */
+function otherHomeless({ namespaces, described }: ApplySeen, { about }: Situation): string | undefined {
+  const missing = Object.entries(namespaces).flatMap(([name, { exists }]) => (exists ? [] : name));
+  return about === undefined ? undefined : missing.find((name) => name !== about && !described.includes(name));
 }
 
 /** Most classes have policy Delete, and the disks of a lost cluster need theirs. */
