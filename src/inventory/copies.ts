@@ -1,6 +1,6 @@
 import { BOUND_TAG } from '../model/owner-tags.ts';
 import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-import { isMadeAfter } from './lately.ts';
+import { isMadeAfter, LATELY } from './lately.ts';
 import { ownerOf } from './match.ts';
 
 /**
@@ -133,4 +133,17 @@ export async function firstSources(
       return [id, restored.has(disk) ? { ...(earlier.get(disk) ?? undated), isIndirect: true } : source];
     }),
   );
+}
+
+/**
+ * A snapshot of the disk that a claim had before the one which `source` is of. If the disaster took that disk, the later one began empty.
+ * Only the week before counts. `snapshots` are those of the claim.
+ */
+export function ofDiskBefore({ taken, disk }: Source, snapshots: readonly CloudSnapshot[]): CloudSnapshot | undefined {
+  const usable = snapshots
+    .filter(({ state, isCopied }) => state === 'completed' && !isCopied)
+    .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
+  const first = Date.parse(usable.findLast(({ volumeId }) => volumeId === disk)?.startTime ?? taken);
+  const before = usable.find(({ startTime, volumeId }) => volumeId !== disk && Date.parse(startTime) < first);
+  return disk !== undefined && Date.parse(before?.startTime ?? '') > Date.parse(taken) - LATELY ? before : undefined;
 }

@@ -28,7 +28,7 @@ export interface PvFacts {
   readonly unsaidZone?: { readonly affinity: JsonObject | null };
   /** The one node that has it, of a local disk. */
   readonly node?: string;
-  /** What it asks of a node, where EC2 does not tell its zone: one of these terms, as they stand on it. */
+  /** What it asks of a node: one of these terms, as they stand on it. Absent for an EBS volume that asks only for its `zone`. */
   readonly nodeTerms?: readonly unknown[];
   readonly fsType?: string;
   /** From 1. Absent: the whole disk. */
@@ -101,7 +101,7 @@ export function pvFactsOf(pv: KubeObject): PvFacts {
     unsaidZone: isEbs(source.driver ?? '') ? unsaidZoneIn(pv) : undefined,
     zone: zoneOf(pv),
     node: affinityOf(pv, [HOST_KEY]),
-    nodeTerms: nodeTerms.length === 0 || isEbs(source.driver ?? '') ? undefined : nodeTerms,
+    nodeTerms: nodeTerms.length === 0 || (isEbs(source.driver ?? '') && isOneZone(nodeTerms)) ? undefined : nodeTerms,
     volumeMode: textAt(pv, 'spec', 'volumeMode'),
     attributesClass: textAt(pv, 'spec', 'volumeAttributesClassName'),
     capacity,
@@ -179,6 +179,12 @@ function layoutOf({ spec }: KubeObject): Pick<PvFacts, 'fsType' | 'partition'> {
 /** An EBS volume without fsType is ext4 on the node (fact 48). */
 function fileSystemOf(driver: string, fsType: string | undefined): string | undefined {
   return fsType ?? (isEbs(driver) ? 'ext4' : undefined);
+}
+
+function isOneZone([term, ...others]: readonly unknown[]): boolean {
+  const [asked, ...more] = listAt(term, 'matchExpressions');
+  const isZone = ZONE_KEYS.includes(textAt(asked, 'key') ?? '') && textAt(asked, 'operator') === 'In';
+  return isZone && listAt(asked, 'values').length === 1 && others.length + more.length === 0;
 }
 
 /** The one value that its node affinity asks for, under any of these labels. */

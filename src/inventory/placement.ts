@@ -1,4 +1,6 @@
 import { listAt, textAt, textsAt } from './fields.ts';
+import { fitsTerm } from './future-pods.ts';
+import type { PvFacts } from './persistent-volume.ts';
 import { selects } from './label-selector.ts';
 import type { OwnVolume, Problem } from './candidate.ts';
 import type { NodeFacts, Survey } from './survey.ts';
@@ -23,7 +25,11 @@ export function zoneProblems({ pv, cloud }: OwnVolume, { nodes }: Survey): Probl
     return [{ code: 'no-node', text: `${pv.name} is on the disk of node ${pv.node}, and no node is called so` }];
   if (!cloud && pv.nodeTerms) return termProblems(pv.name, pv.nodeTerms, nodes);
   const zone = cloud?.zone ?? pv.zone;
-  if (zone === undefined || nodes.some((node) => node.usable && node.zone === zone)) return [];
+  if (zone === undefined) return [];
+  if (nodes.some((node) => node.usable && node.zone === zone)) {
+    const text = unfitText(pv, nodes, zone);
+    return text === undefined ? [] : [{ code: 'no-node', text }];
+  }
   const closed = nodes.find((node) => node.ready && node.zone === zone);
   if (closed)
     return [{ code: 'no-node', text: `${closed.name}, the node in zone ${zone} of ${pv.name}, takes no pods: kubectl uncordon ${closed.name}` }]; // prettier-ignore
@@ -33,17 +39,32 @@ export function zoneProblems({ pv, cloud }: OwnVolume, { nodes }: Survey): Probl
   return [{ code: 'no-node', text: `no Ready node in zone ${zone} of ${pv.name}; ${elsewhere}` }];
 }
 
+/** Where the node affinity of a volume fits none of the nodes, or none in the `zone` of its disk: that, as a sentence without its full stop. */
+export function unfitText(
+  { name, nodeTerms, unsaidZone: unsaid }: PvFacts,
+  nodes: readonly NodeFacts[],
+  zone?: string,
+): string | undefined {
+  const there = nodes.filter((node) => zone === undefined || node.zone === zone);
+  if (!nodeTerms || unsaid || there.length === 0) return undefined;
+  if (there.some((node) => nodeTerms.some((term) => fitsTerm(term, node)))) return undefined;
+  return `no node${zone === undefined ? '' : ` in zone ${zone}`} fits ${name}: it asks for ${askedIn(nodeTerms)}`;
+}
+
+function askedIn([term]: readonly unknown[]): string {
+  return listAt(term, 'matchExpressions')
+    .map((one) => `${textAt(one, 'key') ?? ''} ${textsAt(one, 'values').join(' or ')}`)
+    .join(', ');
+}
+
 /** Each driver names zones by a label of its own, and writes it on the nodes too. */
 function termProblems(name: string, terms: readonly unknown[], nodes: Survey['nodes']): Problem[] {
   const there = nodes.filter(({ labels = {} }) => terms.some((term) => selects(term, labels)));
   if (there.some(({ usable }) => usable)) return [];
-  const asked = listAt(terms[0], 'matchExpressions')
-    .map((one) => `${textAt(one, 'key') ?? ''} ${textsAt(one, 'values').join(' or ')}`)
-    .join(', ');
   const [closed] = there;
   const text = closed
     ? `${closed.name}, where ${name} could be used, takes no pods: kubectl uncordon ${closed.name}`
-    : `no node is where ${name} can be used: it asks for ${asked}`;
+    : `no node is where ${name} can be used: it asks for ${askedIn(terms)}`;
   return [{ code: 'no-node', text }];
 }
 

@@ -1,7 +1,7 @@
 import { isMadeByStep } from './made-by-step.ts';
 import type { CloudReader, CloudSnapshot } from '../ports/disks.ts';
 import type { ReadWorld } from '../ports/read-world.ts';
-import { sourcesOf } from './copies.ts';
+import { ofDiskBefore, sourcesOf } from './copies.ts';
 import { isMadeAfter, mayBeGivenUp } from './lately.ts';
 import { ownerOf } from './match.ts';
 import { type PvFacts, pvFactsOf } from './persistent-volume.ts';
@@ -49,6 +49,7 @@ export async function rivalsOf(
   ]);
   const usable = snapshots.filter((one) => one.state === 'completed' && !isMadeAfter(one.startTime, impactAt));
   const byDisk = Map.groupBy(usable, ({ volumeId }) => volumeId);
+  const byClaim = Map.groupBy(usable, ownerOf);
   const restored = unproven.flatMap((disk): (readonly [string, string])[] => {
     const isUnknown = disk.snapshotId !== undefined && !sources.has(disk.id) && !isMadeByStep(disk);
     if (isUnknown && isMadeAfter(disk.createTime, since))
@@ -57,7 +58,10 @@ export async function rivalsOf(
     if (claim !== undefined && claim !== (ownerOf(disk) ?? claim)) return [[disk.id, `a copy of data of ${claim}`]];
     const isNewer = (one: CloudSnapshot): boolean => Date.parse(one.startTime) > Date.parse(taken);
     const newer = byDisk.get(original)?.find(isNewer);
-    return newer ? [[disk.id, `${newer.id} is newer than its snapshot`]] : [];
+    if (newer) return [[disk.id, `${newer.id} is newer than its snapshot`]];
+    const source = isMadeByStep(disk) ? undefined : sources.get(disk.id);
+    const before = source && claim !== undefined ? ofDiskBefore(source, byClaim.get(claim) ?? []) : undefined;
+    return before ? [[disk.id, `may be a copy of an empty disk; ${before.id} is of the one before`]] : [];
   });
   return new Map([...[...replaced].map(([id, [copy = '']]) => [id, `it was copied to ${copy}`] as const), ...restored]);
 }

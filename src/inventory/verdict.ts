@@ -1,5 +1,6 @@
 import { isUnfinished } from './disks.ts';
 import { isMadeAfter, LATELY } from './lately.ts';
+import { isMadeByStep } from './made-by-step.ts';
 import type { InventoryRow } from './inventory.ts';
 import type { PvFacts } from './persistent-volume.ts';
 import type { Survey } from './survey.ts';
@@ -91,9 +92,10 @@ export function verdictsOf(
     if (rival !== undefined) return { state: 'in doubt', because: rival };
     const since = idle.get(row.pv);
     if (since !== undefined) return { state: 'in doubt', because: `without a claim since ${since.slice(0, 10)}` };
-    if (disk.snapshotId !== undefined) return { state: 'has the data', because: `restored from ${disk.snapshotId}` };
-    if (when.impactAt === undefined && Date.parse(made) > when.now - LATELY)
+    // a snapshot may be of an empty disk, unless a step has judged it
+    if (when.impactAt === undefined && Date.parse(made) > when.now - LATELY && !isMadeByStep(disk))
       return { state: 'in doubt', because: 'young; when did it begin? (--incident-start)' };
+    if (disk.snapshotId !== undefined) return { state: 'has the data', because: `restored from ${disk.snapshotId}` };
     return {
       state: 'has the data',
       because: when.impactAt === undefined ? 'the only one, and old' : 'from before the disaster',

@@ -4,6 +4,7 @@ import { isFilled, isRestoredByStep } from '../inventory/file-restores.ts';
 import { lateDumpDoubt } from '../inventory/late-dumps.ts';
 import { BOUND_BY_CONTROLLER, OF_CLAIM, type PvFacts } from '../inventory/persistent-volume.ts';
 import { isFromSource, pickerOf } from '../inventory/new-volumes.ts';
+import { unfitText } from '../inventory/placement.ts';
 import { isProvisioned } from '../inventory/provisioned.ts';
 import { folderDoubt } from '../inventory/node-folders.ts';
 import { ownerOf } from '../inventory/match.ts';
@@ -127,6 +128,9 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
       text: `Claim ${name} is on ${pv.name}, and not on ${choice}, which a person has chosen for it`,
       look,
     };
+  const unfit = at.mounted.has(claim.name) ? undefined : unfitText(pv, at.nodes, at.disks?.get(id ?? '')?.zone);
+  if (unfit !== undefined)
+    return { state: 'bad', text: `No pod can use claim ${name}: ${unfit}`, look: `kubectl get pv ${pv.name} -o yaml` };
   const picked = onFreeVolume(claim, pv, at);
   if (picked) return picked;
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);

@@ -69,7 +69,14 @@ async function servicesWithoutPods(
   const isCutOff = services.every(({ wanted }) =>
     labelled.every(({ labels }) => wanted.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value)),
   );
-  return services.flatMap(({ name, wanted, ports }): Finding[] => {
+  const leaving = live
+    .filter(({ metadata }) => names.includes(metadata.name) && metadata.deletionTimestamp !== undefined)
+    .map(({ metadata: { name } }): Finding => ({
+      state: 'bad',
+      text: `Service ${namespace}/${name} is being deleted`,
+      look: `kubectl describe service -n ${namespace} ${name}`,
+    }));
+  const unserved = services.flatMap(({ name, wanted, ports }): Finding[] => {
     const look = `kubectl describe service -n ${namespace} ${name}`;
     const selected = pods.filter(({ labels }) => wanted.every(([key, value]) => fieldOf(labels, key) === value));
     const isOpen = (port: string | undefined): boolean =>
@@ -83,6 +90,7 @@ async function servicesWithoutPods(
     const text = `Service ${namespace}/${name} selects no pod, and no workload would make one. Is that right?`;
     return [{ state: 'unseen', text, look }];
   });
+  return [...leaving, ...unserved];
 }
 
 /** A chart that was rendered without the values of production often has an emptyDir in place of its claim. */

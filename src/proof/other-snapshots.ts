@@ -1,8 +1,10 @@
 import type { ClaimFacts } from '../inventory/claim.ts';
+import { ofDiskBefore } from '../inventory/copies.ts';
 import { type DiskScope, snapshotsOfNamespace } from '../inventory/disks.ts';
 import { isRestoredByStep } from '../inventory/file-restores.ts';
 import { LATELY, RECENT } from '../inventory/lately.ts';
 import { laterCopies } from '../inventory/later-life.ts';
+import { isMadeByStep } from '../inventory/made-by-step.ts';
 import { STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
@@ -47,29 +49,30 @@ export function besideSnapshot(claim: ClaimFacts, disk: CloudVolume, at: Indexed
     .filter(({ startTime }) => at.since !== undefined || Date.parse(startTime) <= Date.parse(disk.createTime))
     .toSorted((a, b) => b.startTime.localeCompare(a.startTime));
   if (!newest) return undefined;
-  const doubt = (why: string): Finding => ({
+  const doubt = (why: string, shown = newest): Finding => ({
     state: 'unseen',
     text: `Claim ${name} is on volume ${disk.id}, ${why}. If the volume is right: --choose ${name}=${disk.id}`,
-    look: `aws ec2 describe-snapshots --snapshot-ids ${newest.id}`,
+    look: `aws ec2 describe-snapshots --snapshot-ids ${shown.id}`,
   });
   const other = `${newest.id} of ${newest.startTime.slice(0, 16)}Z`;
-  if (disk.snapshotId !== undefined) {
-    const isNewer = Date.parse(newest.startTime) > Date.parse(at.sources.get(disk.id)?.taken ?? '');
-    return isNewer
-      ? doubt(
-          `made from ${disk.snapshotId}. Snapshot ${other} ${newest.isCopied ? 'may have' : 'has'} newer data of this claim`,
-        )
-      : undefined;
-  }
-  if (Date.parse(newest.startTime) > Date.parse(disk.createTime))
-    return doubt(
-      `made at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is later, and of another volume of this claim`,
-    );
   // people give the time at which they noticed, or that of a second deletion
   const then =
     at.since === undefined
       ? 'say when it began with --incident-start'
       : 'it began earlier than --incident-start says. Then abort this run, and run again with an earlier time';
+  if (disk.snapshotId !== undefined) {
+    const source = at.sources.get(disk.id);
+    if (Date.parse(newest.startTime) > Date.parse(source?.taken ?? ''))
+      return doubt(`made from ${disk.snapshotId}. Snapshot ${other} has newer data of this claim`);
+    const before = source && !isMadeByStep(disk) && ofDiskBefore(source, at.snapshots.get(claim.name) ?? []);
+    if (!before) return undefined;
+    const why = `a copy of ${source.disk ?? ''}, which may have begun empty. Snapshot ${before.id} is of the volume that the claim had before: if the disaster took that one, ${then}`;
+    return doubt(why, before);
+  }
+  if (Date.parse(newest.startTime) > Date.parse(disk.createTime))
+    return doubt(
+      `made at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is later, and of another volume of this claim`,
+    );
   return doubt(
     `made empty at ${disk.createTime.slice(0, 16)}Z. Snapshot ${other} is of the volume that it had before: if the disaster took that one, ${then}`,
   );

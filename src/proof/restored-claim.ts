@@ -1,8 +1,9 @@
 import { backupLabelOf } from '../inventory/backup-label.ts';
 import type { ClaimFacts } from '../inventory/claim.ts';
 import { gotNoBytes, isRestoredByStep } from '../inventory/file-restores.ts';
+import { isMadeByStep } from '../inventory/made-by-step.ts';
 import type { Finding } from '../model/proof.ts';
-import { backupEndOf, type Indexed, isSince } from './ground.ts';
+import { backupEndOf, diskOf, type Indexed, isSince } from './ground.ts';
 
 /** The text of a claim that has the data of a backup. `claimFindings` counts these. */
 export const RESTORED = 'restored';
@@ -27,6 +28,10 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, and its old disk ${bare} is there, without a PersistentVolume. That one may have newer data. Say which is right: --choose ${namespace}/${name}=${bare}, or --choose ${namespace}/${name}=${claim.volumeName ?? ''}`;
     return { state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${bare}` };
   }
+  if (at.since === undefined && !isJudged(claim, at)) {
+    const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, which may be from after the disaster, and empty. Nobody said when the disaster began (--incident-start)`;
+    return { state: 'unseen', text };
+  }
   if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
   const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {
@@ -39,6 +44,13 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
   // the label of a claim does not say in which namespace Velero runs
   const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
   return { state: 'bad', text, look };
+}
+
+/** Whether a step, or a person, has taken this copy for the right one. */
+function isJudged(claim: ClaimFacts, { pvs, disks, chosen }: Indexed): boolean {
+  const pv = pvs.get(claim.volumeName ?? '');
+  const disk = pv && disks?.get(diskOf(pv));
+  return isRestoredByStep(claim) || chosen.has(`${claim.namespace}/${claim.name}`) || (!!disk && isMadeByStep(disk));
 }
 
 /** Of a restore by hand: `--from-schedule` takes the newest backup of that Schedule, also one of another cluster. A step has asked about such a backup. */

@@ -28,6 +28,8 @@ export interface Workload {
   /** How many there were when drctl stopped it. */
   readonly stopped?: number;
   readonly needs: readonly Need[];
+  /** It is being deleted. */
+  readonly isLeaving?: true;
   /** Its template names a node. */
   readonly isPinned?: true;
   /** Of its pods. */
@@ -95,6 +97,7 @@ export function workloadOf(object: KubeObject): Workload {
     needs: needsOf(object, namespace),
     labels: fieldOf(object, 'spec', 'template', 'metadata', 'labels'),
     ...(stopped > 0 && { stopped }),
+    ...(object.metadata.deletionTimestamp !== undefined && { isLeaving: true }),
     ...(textAt(object, 'spec', 'template', 'spec', 'nodeName') !== undefined && { isPinned: true }),
   };
 }
@@ -327,12 +330,17 @@ function idleFinding({ name, owner, because }: Pod, namespace: string): Finding 
 }
 
 function findingOf(
-  { label, name, wanted, ready, stopped }: Workload,
+  { label, name, wanted, ready, stopped, isLeaving }: Workload,
   namespace: string,
   pods: readonly Pod[],
   meant: Meant | undefined,
 ): Finding | undefined {
   const [kind = ''] = label.split(' ');
+  // under-way.ts says it of a StatefulSet, with what becomes of its claims
+  if (isLeaving && kind !== 'StatefulSet') {
+    const look = `kubectl get ${kind.toLowerCase()} -n ${namespace} ${name} -o yaml`;
+    return { state: 'bad', text: `${label} is being deleted`, mayCome: true, look };
+  }
   const was = stopped ?? meant?.replicas ?? 0;
   // a Deployment may have fewer pods by an autoscaler; members of a StatefulSet are counted on
   if (was > wanted && (wanted === 0 || kind === 'StatefulSet')) {

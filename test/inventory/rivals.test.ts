@@ -31,6 +31,14 @@ it.each<[string, Still, Record<string, string>]>([
     { 'vol-1': 'snap-2 is newer than its snapshot' },
   ],
   [
+    'the snapshot of a disk that has just replaced another one',
+    {
+      volumes: [restored],
+      snapshots: [shot('snap-1', 'files', '09:00'), { ...shot('snap-0', 'files', '08:00'), volumeId: 'vol-first' }],
+    },
+    { 'vol-1': 'may be a copy of an empty disk; snap-0 is of the one before' },
+  ],
+  [
     'that of another claim',
     { volumes: [restored], snapshots: [shot('snap-1', 'logs', '01:00')] },
     { 'vol-1': 'a copy of data of shop/logs' },

@@ -27,6 +27,18 @@ describe('a claim on a disk that was made from a snapshot since the disaster', (
     );
   });
 
+  it('is doubted where nobody said when the disaster began', async () => {
+    const world = stillWorld({ ...WELL, volumes, snapshots: [snapshot('snap-used', NIGHT)] });
+    const found = await prove({ places: [{ endpoint: 'cluster', namespace: 'shop' }], manifests: [] }, world);
+    expect(wrongIn(found)).toEqual([expect.stringContaining('Nobody said when the disaster began')]);
+  });
+
+  it('is doubted where its snapshot is of a disk that had just replaced another one', async () => {
+    const before = snapshot('snap-own', '2026-11-20T02:00:00Z', { volumeId: 'vol-first' });
+    const wrong = wrongIn(await look({ ...WELL, volumes, snapshots: [snapshot('snap-used', NIGHT), before] }));
+    expect(wrong).toEqual([expect.stringMatching(/may have begun empty. Snapshot snap-own/)]);
+  });
+
   it('is proven once a person has chosen it', async () => {
     const world = stillWorld({ ...WELL, volumes, snapshots: [seed, snapshot('snap-own', NIGHT)] });
     const places = [{ endpoint: 'cluster' as const, namespace: 'shop' }];

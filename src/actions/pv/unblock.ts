@@ -252,6 +252,12 @@ function nodeLines(match: Match): string[] {
   const isOfNode = own?.pv.node !== undefined;
   const look = isOfNode ? 'see the nodes: kubectl get nodes' : `see the zones of the nodes: kubectl get nodes -L ${zoneKeyOf(own?.pv)}`; // prettier-ignore
   if (!own) return [look];
+  if (own.cloud && own.pv.nodeTerms)
+    return [
+      'see the labels of the nodes: kubectl get nodes --show-labels',
+      `start a node in ${own.cloud.zone} that has what ${own.pv.name} asks for`,
+      ...remakeLines(match, 'if no node is to have that', 'nodeAffinity'),
+    ];
   if (own.cloud)
     return [
       look,
@@ -348,7 +354,7 @@ function keepLines({ claim, candidates }: Pick<Match, 'claim' | 'candidates'>, v
 }
 
 function volumeLine({ own }: Match): readonly string[] {
-  return [`look: aws ec2 describe-volumes --volume-ids ${own?.cloud?.id ?? own?.pv.handle ?? 'vol-…'}`];
+  return [`look: aws ec2 describe-volumes --volume-ids ${ec2VolumeIdOf(own?.pv.handle) ?? 'vol-…'}`];
 }
 
 /** The override binds the claim as it is: nothing grows by itself. */
