@@ -180,3 +180,14 @@ test.each([
   const found = after([volume], applying(make(what, { spec }), true));
   expect(found.filter((one) => one === 'PersistentVolume old: unknown, maybe')).toHaveLength(count);
 });
+
+test.each([
+  [{ 'cdi.kubevirt.io/storage.import.endpoint': 'https://example.org/a.img' }, 'pv-vm', 1],
+  [{ 'k8s.io/CloneRequest': 'images/golden' }, 'pv-vm', 1],
+  [{ 'k8s.io/CloneRequest': 'images/golden' }, undefined, 0],
+  [{ 'k8s.io/CloneRequest': 'images/golden', 'cdi.kubevirt.io/storage.pod.phase': 'Succeeded' }, 'pv-vm', 0],
+])('a new claim with %j, on volume %s, may be filled again', (annotations, volumeName, count) => {
+  const one = make('v1 PersistentVolumeClaim shop/vm');
+  const claim = { ...one, metadata: { ...one.metadata, annotations }, spec: { ...(volumeName && { volumeName }) } };
+  expect(after([], applying(claim, true))).toHaveLength(count);
+});

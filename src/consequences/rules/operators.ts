@@ -12,7 +12,7 @@ import { lostLabels } from './safeguards.ts';
 import { farClaimsOf } from './far-claims.ts';
 import { outsideDoubt } from './outside-data.ts';
 import { mayReachOperator, operatedAfter } from './operated.ts';
-import { mayWriteOver, reservedFor } from './overwrites.ts';
+import { fillOrderOf, mayWriteOver, reservedFor } from './overwrites.ts';
 import { mayDropCopies } from './retention.ts';
 import { setsWith } from './stateful-set-claims.ts';
 
@@ -28,12 +28,14 @@ export const operators: ConsequenceRule = {
     isCustom(change.object.apiVersion ?? '', change.object.kind) ||
     wordsIn(change.after).length > 0 ||
     (change.before !== null && labelsIn(change.after).length > 0) ||
+    fillOrderOf(change.after) !== undefined ||
     mayReachOperator(change),
   react({ was, is, follows }, view) {
     const thing = is ?? was;
     if (!thing) return [];
     if (!is && thing.object.kind === 'CustomResourceDefinition') return withoutKind(thing, view);
-    if (!isCustom(thing.object.apiVersion, thing.object.kind)) return was && !follows ? byOtherKind(was, is, view) : [];
+    if (!isCustom(thing.object.apiVersion, thing.object.kind))
+      return was ? (follows ? [] : byOtherKind(was, is, view)) : filledAgain(thing);
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
     const volumes = volumesOf(thing, view);
@@ -131,6 +133,12 @@ function writtenOver(order: Thing, view: ClusterView): Reaction[] {
   );
   const thing = near.find((one) => isWrittenIn(order, one) || isFoundBy(order, one)) ?? near[0];
   return thing ? [{ thing, effect: 'overwrites', through, data: 'unknown', may: true }] : doubt(order, through);
+}
+
+function filledAgain(claim: Thing): Reaction[] {
+  const order = fillOrderOf(claim.object);
+  const through = `its annotation ${order ?? ''} tells the importer of KubeVirt to fill it. Policy Retain does not stop that. Take that annotation out of the manifests`;
+  return order === undefined ? [] : [{ thing: claim, effect: 'overwrites', through, data: 'unknown', may: true }];
 }
 
 function doubt(thing: Thing, through: string): Reaction[] {

@@ -57,3 +57,18 @@ export function reservedFor({ endpoint, object }: Thing, view: ClusterView): Thi
     return isItsOwn && view.find({ endpoint, object: named }) === undefined;
   });
 }
+
+/** KubeVirt's importer fills each claim with one of these, until it has noted its success there (containerized-data-importer, pkg/controller/import-controller.go). */
+const FILLS = [
+  'cdi.kubevirt.io/storage.import.endpoint',
+  'cdi.kubevirt.io/storage.import.source',
+  'k8s.io/CloneRequest',
+];
+
+/** The annotation by which a new claim asks a program to fill it, although it names a volume that is there. */
+export function fillOrderOf(claim: unknown): string | undefined {
+  const noteOf = (key: string) => textAt(claim, 'metadata', 'annotations', key);
+  const isOpen =
+    textAt(claim, 'spec', 'volumeName') !== undefined && noteOf('cdi.kubevirt.io/storage.pod.phase') !== 'Succeeded';
+  return isOpen ? FILLS.find((key) => noteOf(key) !== undefined) : undefined;
+}
