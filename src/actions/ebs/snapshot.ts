@@ -144,7 +144,7 @@ async function withNamed(
   only?: readonly string[],
 ): Promise<NamespaceDisks> {
   const found = await disksToProtect(given.namespace ?? '', world, situation, only);
-  const known = new Set(found.disks.map(({ volume }) => volume.id));
+  const known = new Set(found.disks.flatMap(({ volume, owner }) => (owner.is === 'other' ? [] : volume.id)));
   const byName = await madeAsDumped(given, found.disks, world, situation);
   const ids = [...new Set([...named, ...byName])].filter((id) => !known.has(id));
   if (!ids.some((id) => only?.includes(id) ?? true)) return found;
@@ -156,7 +156,8 @@ async function withNamed(
     const because = `the manifests or --choose name it, and its tags name cluster ${other ?? ''}`;
     return other === undefined ? disk : { ...disk, owner: { is: 'unclear', because } };
   });
-  return { ...found, disks: [...found.disks, ...more] };
+  const added = new Set(more.map(({ volume }) => volume.id));
+  return { ...found, disks: [...found.disks.filter(({ volume }) => !added.has(volume.id)), ...more] };
 }
 
 /** A driver may write on a disk only the name of its PersistentVolume. A dump of the claim still has that name. */

@@ -74,7 +74,7 @@ interface Sources {
   readonly survey: Survey;
 }
 
-interface Indexed extends Sources {
+export interface Indexed extends Sources {
   /** The dumped volumes that name this claim, or that it or a choice names. */
   readonly dumpsFor: (claim: ExpectedClaim) => KubeObject[];
   readonly disks: ReadonlyMap<string, CloudVolume>;

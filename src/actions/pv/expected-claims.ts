@@ -10,6 +10,7 @@ import { definedOf, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { bestLast } from '../../inventory/several-dumps.ts';
 import { ordinalsOf } from '../../inventory/workloads.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
+import { isOfOnePod } from '../../inventory/work-claims.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { classNameOf } from '../../inventory/class-name.ts';
 
@@ -120,7 +121,8 @@ function ordinalNames(sets: Readonly<Record<string, Readonly<Record<string, numb
 /** The claims that a manifest is or will bring about, in this namespace; a manifest without a namespace counts as in it. A set also gets those of `awaited` that have its name. */
 export function claimsIn(manifest: KubeObject, namespace: string, awaited: readonly string[] = []): ExpectedClaim[] {
   if ((manifest.metadata.namespace ?? namespace) !== namespace) return [];
-  if (manifest.kind === 'PersistentVolumeClaim' && manifest.apiVersion === 'v1')
+  // Kubernetes starts no pod whose ephemeral claim somebody else has made
+  if (manifest.kind === 'PersistentVolumeClaim' && manifest.apiVersion === 'v1' && !isOfOnePod(manifest))
     return [claimOf(manifest, { namespace, name: manifest.metadata.name })];
   if (manifest.kind === 'StatefulSet') return claimsOfSet(manifest, namespace, awaited);
   return [];

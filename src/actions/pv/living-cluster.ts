@@ -30,17 +30,20 @@ async function offAmong(held: readonly HeldDisk[], { cloud }: ReadWorld): Promis
   return ids.length === 0 ? [] : (await cloud.instances(ids)).filter(isOff).map(({ id }) => id);
 }
 
-/** Disks of the clusters that a person calls lost, whatever their namespace, on machines that may run. */
+/** Disks of the clusters that a person calls lost, whatever their namespace, on machines that may run. One without a cluster tag counts if it is `dumped`. */
 export async function usedByLost(
   world: ReadWorld,
   { cluster }: Situation,
   nodes: Survey['nodes'],
+  dumped: readonly { readonly handle?: string }[] = [],
 ): Promise<HeldDisk[]> {
   const lost = cluster?.lost ?? [];
   if (lost.length === 0) return [];
-  const all = await unlessNoCloud(world.cloud.volumes({ madeFor: 'any' }), []);
+  const ids = new Set(dumped.map(({ handle }) => handle));
+  // a driver may write no claim on its disks
+  const all = await unlessNoCloud(world.cloud.volumes({}), []);
   const held = all
-    .filter(({ clusters }) => clusters.some((name) => lost.includes(name)))
+    .filter(({ id, clusters }) => (clusters.length === 0 ? ids.has(id) : clusters.some((name) => lost.includes(name))))
     .flatMap((disk) => heldElsewhere(disk, nodes));
   const off = await offAmong(held, world);
   return held.filter(({ instance }) => !off.includes(instance));

@@ -55,6 +55,7 @@ import {
   usedByLost,
 } from './living-cluster.ts';
 import { askAboutOtherCluster, copiedClaims, passedDisksText, taggedClaims } from './other-clusters.ts';
+import { askAboutPassedDisk, passedLoss } from './passed-disks.ts';
 import { askAboutPassedMember } from './passed-members.ts';
 import { diskIn, evidenceOf, type Found } from './rebuild-table.ts';
 import { earlierDataOf } from './earlier-names.ts';
@@ -183,7 +184,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     manifests: objects,
     classes,
     taken: pvs.map(({ name }) => name),
-    used: only ? [] : await usedByLost(world, situation, seen.nodes),
+    used: only ? [] : await usedByLost(world, situation, seen.nodes, dumps),
     earlier: earlierIn([...old, ...dumped], claims, given.namespace),
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
     uses: await usesOfDisks(withoutVolumes(seen), { ...scope, manifests: objects }, kube, world.cloud),
@@ -207,18 +208,14 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     match,
     ...barestOf(match, sources, situation),
   }));
-  const unclear = options.flatMap(({ match, several }) => (several ? { match, several } : []));
-  if (unclear.length > 0) return askWhich(unclear, seen.dumped, situation);
-  const gone = chosenAndGone(seen.expected, seen.dumped, seen.survey);
-  if (gone) return gone;
-  const [stale] = options.flatMap(({ match, only }) => (only && staleDump(match, only, situation, seen.now)) ?? []);
-  if (stale) return stale;
+  const open = askAboutOptions(options, seen, situation);
+  if (open) return open;
   const found = options.flatMap(({ match, only }) =>
     only ? [{ match, bare: only, made: manifestOf(match, only, seen, taken) }] : [],
   );
   const used = takenTwice(found) ?? usedAlready(found, seen.over);
   if (used) return used;
-  const unnamed = askAboutOtherCluster(found, given, seen, situation);
+  const unnamed = askAboutOtherCluster(found, given, seen, situation) ?? askAboutPassedDisk(found, sources, situation);
   if (unnamed) return unnamed;
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
   if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
@@ -236,7 +233,8 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   if (asked) return asked;
   const unclaimed = unclaimedText(left, given.namespace);
   const policy = otherPolicyText(rebuiltAmong(seen.manifests, seen.survey.volumes));
-  const notes = mindOf(passedDisksText(seen, situation), moved, unclaimed, policy);
+  const loss = passedLoss(options, seen.survey, situation);
+  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, policy) };
   // also where somebody else has made the PersistentVolumes and the claims
   const alive = options.length > 0 ? blockedByLife(seen.used, situation) : undefined;
   if (alive) return alive;
@@ -260,6 +258,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     because: `${counted(items.length, 'disk')} of ${given.namespace} ${items.length === 1 ? 'has' : 'have'} no PersistentVolume`,
     wrong: lostText(found, seen.survey),
     ifNo: otherDisks(given.namespace),
+    ...loss,
     ...mindOf(
       movedDiskText(seen.unowned, undumped(found.filter(({ match }) => match.claim.chosen === undefined))),
       rehearsedText(undumped(found), situation),
@@ -277,6 +276,20 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     ),
     evidence,
   };
+}
+
+/** Where it is not clear for which disk, or from which dump, a PersistentVolume is to be made. */
+function askAboutOptions(
+  options: readonly ({ readonly match: Match } & ReturnType<typeof barestOf>)[],
+  seen: Seen,
+  situation: Situation,
+): Planned | undefined {
+  const unclear = options.flatMap(({ match, several }) => (several ? { match, several } : []));
+  if (unclear.length > 0) return askWhich(unclear, seen.dumped, situation);
+  return (
+    chosenAndGone(seen.expected, seen.dumped, seen.survey) ??
+    options.flatMap(({ match, only }) => (only && staleDump(match, only, situation, seen.now)) ?? [])[0]
+  );
 }
 
 /** By the name of each claim: where its disk is, and which driver its new PersistentVolume names. */
