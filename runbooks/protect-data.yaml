@@ -62,7 +62,7 @@ phases:
         when: params.velero
         with: { namespace: '${{ params.namespace }}', state: paused, veleroNamespace: '${{ params.veleroNamespace }}' }
       - id: storage
-        title: Make the backup storage read-only, so that no backup expires and no namespace gets a new one
+        title: Make the backup storage read-only, so that this cluster deletes no backup and makes no new one
         uses: velero/location
         when: params.velero
         with: { state: read-only, veleroNamespace: '${{ params.veleroNamespace }}' }

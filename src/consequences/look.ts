@@ -64,7 +64,8 @@ export async function lookAround(
   const isOfVolumes = changes.length > 0 && changes.every(({ object }) => object.kind === 'PersistentVolume');
   for (const endpoint of touchesArgo ? (['cluster', 'argocd'] as const) : (['cluster'] as const)) {
     const kube = world.kube(endpoint);
-    const written = await writtenIn(changes, kube);
+    const here = changes.filter(({ object }) => !apart || (object.endpoint === 'argocd') === (endpoint === 'argocd'));
+    const written = await writtenIn(here, kube);
     const groups = new Set([
       ...changes.map(({ object }) => groupOf(object.apiVersion ?? '')),
       ...changes.filter(mayStart).flatMap((change) => startedGroups(change, written)),

@@ -170,3 +170,22 @@ test.each([
   const here = restored.map((one) => ({ ...one, metadata: { ...one.metadata, creationTimestamp } }));
   expect(await inDanger(change, { objects: [web, ...here], unserved: ['Application'] })).toEqual(['uploads']);
 });
+
+const atHub = (change: Change): Change => ({ ...change, object: { ...change.object, endpoint: 'argocd' } });
+
+test('the claim of a hub is lost by a prune, also where the spoke has a kept one of that name', async () => {
+  const pruned = [listed('PersistentVolumeClaim', 'uploads', { requiresPruning: true })];
+  const blog = application({ resources: pruned, sync: 'OutOfSync', spec: { syncPolicy: {} } });
+  const [spoke, hub] = [claimed('uploads', 'Retain'), [blog, ...claimed('uploads', 'Delete')]].map((all) =>
+    stillWorld({ objects: all }),
+  );
+  const world = {
+    ...spoke,
+    kube: (endpoint: string) => (endpoint === 'argocd' ? hub : spoke)?.kube('cluster'),
+  } as ReadWorld;
+  const [found = []] = await foresightOf(CONSEQUENCE_RULES)(
+    [atHub(patching(blog, { operation: { sync: { prune: true } } }))],
+    world,
+  );
+  expect(found.filter(({ data }) => data === 'lost').map(({ object }) => object.endpoint)).toContain('argocd');
+});

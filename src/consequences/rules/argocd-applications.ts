@@ -30,6 +30,7 @@ import {
   orphansIn,
   type Managed,
 } from './argocd-resources.ts';
+import { forcedForArgocd } from './forced-by-mark.ts';
 import { goesByLabel, marks, isAnnotatedFor, isLabelledFor, isTrackedFor } from './argocd-tracking.ts';
 import { ownerless } from './argocd-ownerless.ts';
 import { outsideOf } from './outside-data.ts';
@@ -69,7 +70,8 @@ export const argocdApplications: ConsequenceRule = {
     if (!is) return isApplication ? deleted(thing, view) : freed;
     // also an Application may be what another one deploys
     const fromAbove = was ? [...taken(was, is, view), ...unkept(was, is, view), ...freed] : prunedAtOnce(is, view);
-    return [...(isApplication ? writtenTo(event, is, view) : []), ...takenAlong(event, is, view), ...fromAbove];
+    const own = isApplication ? writtenTo(event, is, view) : forcedForArgocd(event, view);
+    return [...own, ...takenAlong(event, is, view), ...fromAbove];
   },
 };
 

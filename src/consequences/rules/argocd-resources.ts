@@ -133,7 +133,9 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
   const { kind } = named;
   const prunable = fieldOf(one, 'requiresPruning') === true;
   const isSynced = textAt(one, 'status') === 'Synced';
-  const endpoints = application.endpoint === 'argocd' ? (['cluster', 'argocd'] as const) : (['cluster'] as const);
+  // hub and spoke may have objects of one name: the one at its destination comes first
+  const ofHub = isRemote(application) ? (['cluster', 'argocd'] as const) : (['argocd', 'cluster'] as const);
+  const endpoints = application.endpoint === 'argocd' ? ofHub : (['cluster'] as const);
   const thing = endpoints.map((endpoint) => view.find({ endpoint, object: named })).find((live) => live !== undefined);
   // Argo CD may leave a definition without its mark
   const isMarked = (isSynced || prunable) && kind !== 'CustomResourceDefinition';

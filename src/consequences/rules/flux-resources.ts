@@ -39,12 +39,14 @@ export function deploysWith(thing: Thing): (one: Thing) => boolean {
   };
 }
 
-/** Those that take values from this ConfigMap or Secret: it must be in their own namespace. */
+/** Those that take values, or their cluster, from this ConfigMap or Secret: it must be in their own namespace. */
 export function readersOf({ endpoint, object: { kind, metadata } }: Thing, view: ClusterView): Thing[] {
   return fluxDeployersIn(view).filter((one) => {
     const from = [
       ...listAt(one.object, 'spec', 'valuesFrom'),
       ...listAt(one.object, 'spec', 'postBuild', 'substituteFrom'),
+      { kind: 'ConfigMap', name: textAt(one.object, 'spec', 'kubeConfig', 'configMapRef', 'name') },
+      { kind: 'Secret', name: textAt(one.object, 'spec', 'kubeConfig', 'secretRef', 'name') },
     ];
     const isNear = one.endpoint === endpoint && one.object.metadata.namespace === metadata.namespace;
     return isNear && from.some((named) => textAt(named, 'kind') === kind && textAt(named, 'name') === metadata.name);

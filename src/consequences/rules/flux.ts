@@ -6,6 +6,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isHook, isKind, isSuspended, keyOf, nameOf, type Thing } from '../thing.ts';
 import { doubtElsewhere, inventoryOf } from './flux-elsewhere.ts';
+import { FLUX_FORCE, forcedForFlux } from './forced-by-mark.ts';
 import { outsideAmong } from './outside-data.ts';
 import {
   dependentsOf,
@@ -36,11 +37,16 @@ export const flux: ConsequenceRule = {
   controller: 'Flux kustomize-controller and helm-controller',
   foresees: 'a Kustomization or HelmRelease deletes what it deployed when it goes, or when its source is another one',
   concerns: (change) =>
-    mayStart(change) || GROUPS.has(groupOf(change.object.apiVersion ?? '')) || VALUES.has(change.object.kind),
+    mayStart(change) ||
+    GROUPS.has(groupOf(change.object.apiVersion ?? '')) ||
+    VALUES.has(change.object.kind) ||
+    ['labels', 'annotations'].some((place) => fieldOf(change.after, 'metadata', place, FLUX_FORCE) !== undefined),
   react(event, view) {
     const { was, is } = event;
     const started = startedIn(event, view);
     if (started.length > 0) return started.flatMap((one) => missedBy(one, view));
+    const replaced = forcedForFlux(event, view);
+    if (replaced.length > 0) return replaced;
     if (!was) return is ? afterMaking(is, view) : [];
     if (VALUES.has(was.object.kind))
       return is && isDeepStrictEqual(fieldOf(was.object, 'data'), fieldOf(is.object, 'data'))

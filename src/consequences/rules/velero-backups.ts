@@ -220,12 +220,13 @@ function lastCopies(location: Thing, namespaces: readonly string[], view: Cluste
     const why = there.has(namespace)
       ? `may be the last copy of the old data of namespace ${namespace}. ${check}: drctl volumes`
       : `namespace ${namespace} is not back yet`;
-    const when = (thing: Thing): string =>
-      expiryOf(thing) <= view.now ? 'it has expired' : 'it expires within a week';
+    const lead = (thing: Thing): string =>
+      isFound(thing.object) ? 'Velero has found it in the storage, so it may be of ANOTHER cluster. It' : 'it';
+    const when = (thing: Thing): string => (expiryOf(thing) <= view.now ? 'has expired' : 'expires within a week');
     return (hasClaims.has(namespace) ? unreplaced(own, namespace, births) : own)
       .filter((thing) => expiryOf(thing) < view.now + WEEK)
       .toSorted((a, b) => expiryOf(a) - expiryOf(b))
-      .map((thing) => ({ thing, through: `${when(thing)}, and ${why}` }));
+      .map((thing) => ({ thing, through: `${lead(thing)} ${when(thing)}, and ${why}` }));
   });
 }
 
