@@ -47,18 +47,16 @@ import {
   surveyArgo,
 } from './survey.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
-import { actingAtHome, withHome } from './own-argocd.ts';
+import { actingAtHome, type OtherArgocd, withOthers } from './own-argocd.ts';
 import { straySetsText } from './stray-sets.ts';
 
 const input = z.strictObject(scopeInput).refine(namesOneScope, ONE_SCOPE);
 
 type Input = z.infer<typeof input>;
 
-interface Seen {
+interface Seen extends OtherArgocd {
   /** Absent: Argo CD is not installed. */
   readonly survey?: ArgoSurvey;
-  /** Where the step works on a hub: the Applications of the cluster's own Argo CD that still sync; undefined if they cannot be listed. */
-  readonly home: readonly string[] | undefined;
   /** What deploys here, by marks on what it deployed, and is nothing that this step stops. */
   readonly elsewhere: readonly string[];
   /** Looked at again, only those items: one that is gone meanwhile needs nothing more. */
@@ -101,8 +99,7 @@ export const argocdFreeze = defineAction<ReadWorld, Input, Seen>({
       (ifAllowed) => observe(given, world, situation, { ifAllowed, ...(only && { only }) }),
       (seen) => plan(given, seen, situation),
     ),
-  plan: (given, seen, situation) =>
-    withHome(withUnseen(plan(given, seen, situation), seen.unseen), seen.home, situation),
+  plan: (given, seen, situation) => withOthers(withUnseen(plan(given, seen, situation), seen.unseen), seen, situation),
 });
 
 async function observe(
@@ -125,6 +122,7 @@ async function observe(
   return {
     ...(survey && { survey }),
     now: targetTime(world),
+    passesHub: world.kube(situation.endpoint) !== world.kube('argocd'),
     home: only ? [] : await actingAtHome(given, world, situation),
     strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey, situation) : undefined,
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),

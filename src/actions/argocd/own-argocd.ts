@@ -42,8 +42,25 @@ function isAtWork(one: KubeObject): boolean {
   return isActing(one) || Boolean(fieldOf(one, 'operation')) || deletes;
 }
 
+/** A target may have an Argo CD on a hub, and one of its own. A step freezes only one of them. */
+export interface OtherArgocd {
+  /** Where the step works on the hub: the Applications of the cluster's own Argo CD that still sync; undefined if they cannot be listed. */
+  readonly home: readonly string[] | undefined;
+  /** The target names a hub, and the step does not work there. */
+  readonly passesHub: boolean;
+}
+
+/** The same plan, with what the other Argo CD means for it. Without a `survey`, the step has found none where it works. */
+export function withOthers(
+  planned: Planned,
+  { home, passesHub, survey }: OtherArgocd & { readonly survey?: unknown },
+  situation: Situation,
+): Planned {
+  return passesHub ? withoutHub(planned, survey !== undefined, situation) : withHome(planned, home, situation);
+}
+
 /** What is on the hub is frozen first. The step is not done while `acting` go on, or while nobody knows whether any do. */
-export function withHome(planned: Planned, acting: readonly string[] | undefined, situation: Situation): Planned {
+function withHome(planned: Planned, acting: readonly string[] | undefined, situation: Situation): Planned {
   if (acting?.length === 0) return planned;
   const guard: Guard = {
     name: 'own-argocd',
@@ -76,4 +93,19 @@ function stillActing(acting: readonly string[]): typeof UNLISTED {
       `run protect-data on that target with ${alongsideFlags()}, and resume this run. Later, run end-protection on both targets`,
     ],
   };
+}
+
+/** A step without `at: argocd` on a target that names a hub. It leaves the Argo CD alone that deploys here, so it is not done without a word. */
+function withoutHub(planned: Planned, isInstalled: boolean, situation: Situation): Planned {
+  const guard: Guard = {
+    name: 'hub',
+    object: 'argocd',
+    evidence: digestOf('hub'),
+    overridable: true,
+    means: 'to go on while the hub syncs, or because another step freezes it',
+  };
+  const because = 'the target names an Argo CD on another cluster, and this step does not freeze that one';
+  if (isInstalled || isOverridden(guard, situation)) return { ...planned, ...mindOf(because, planned.mind) };
+  const next = ['in the runbook, give this step "at: argocd"'];
+  return { effect: 'blocked', because, next, guards: [guard], lasting: true };
 }

@@ -1,26 +1,65 @@
-import { statedDestinationOf } from '../../inventory/argocd-destination.ts';
-import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
+import { fieldOf } from '../../inventory/fields.ts';
+import { FLUX_DEPLOYERS } from '../../inventory/flux.ts';
+import { ifSeen } from '../../inventory/unless-forbidden.ts';
+import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
-import type { JsonObject } from '../../model/json.ts';
-import type { KubeObject } from '../../ports/read-world.ts';
+import type { Json, JsonObject } from '../../model/json.ts';
+import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { clusterLabelOf, judgeOf } from '../argocd/clusters.ts';
+import { ARGO_API, SKIP_RECONCILE } from '../argocd/survey.ts';
 
-/** One Argo CD may serve many clusters, and a name is easily mistaken. So drctl asks before it changes what an Application does on another one. */
+/** One Argo CD or Flux may serve many clusters, and a name is easily mistaken. So drctl asks before it changes what a deployer does on another one. */
 export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: Situation): Planned | undefined {
-  const isApplication = live.kind === 'Application' && live.apiVersion.startsWith('argoproj.io/');
-  if (!isApplication || !('spec' in patch || 'operation' in patch)) return undefined;
+  const { kind, apiVersion, metadata } = live;
+  const kubeConfig = fieldOf(live, 'spec', 'kubeConfig') as Json | undefined;
+  if (FLUX_DEPLOYERS.some((one) => one.kind === kind) && kubeConfig !== undefined && 'spec' in patch) {
+    const because = `${kind} ${metadata.name} has a kubeConfig, so it may deploy to another cluster. Change it all the same?`;
+    return asking(live, kubeConfig, because, situation);
+  }
+  if (kind !== 'Application' || !apiVersion.startsWith('argoproj.io/') || !steers(patch)) return undefined;
   const to = statedDestinationOf(live);
   const whose = judgeOf([to], [], situation)(to);
-  const { name } = live.metadata;
-  const guard: Guard = {
+  if (whose === 'own') return undefined;
+  const which = whose === 'other' ? 'another cluster' : 'which may be another cluster';
+  const because = `Application ${metadata.name} deploys to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
+  return asking(live, { ...to }, because, situation);
+}
+
+function steers(patch: JsonObject): boolean {
+  const paths = [['spec'], ['operation'], ['metadata', 'finalizers'], ['metadata', 'annotations', SKIP_RECONCILE]];
+  return paths.some((path) => fieldOf(patch, ...path) !== undefined);
+}
+
+/** Where `live` is a program of Argo CD: the destinations of all Applications, as far as they can be read. */
+export async function servedBy(live: KubeObject, kube: KubeReader): Promise<readonly Destination[]> {
+  const isOfArgocd = /argo-?cd/.test(JSON.stringify([live.metadata.name, live.metadata.labels]));
+  if (!isOfArgocd || !(await kube.resource(ARGO_API, 'Application'))) return [];
+  return (await ifSeen(kube.facts(ARGO_API, 'Application', {}, statedDestinationOf))) ?? [];
+}
+
+/** Asks before such a program loses its last pod, with the count of what it does for other clusters. */
+export function askAboutStop(
+  live: KubeObject,
+  served: readonly Destination[],
+  situation: Situation,
+): Planned | undefined {
+  const whose = judgeOf(served, [], situation);
+  const others = served.filter((to) => whose(to) !== 'own');
+  const clusters = [...new Set(others.map(clusterLabelOf))].toSorted();
+  if (others.length === 0) return undefined;
+  const because = `stop ${live.metadata.name}? Its Argo CD also has ${counted(others.length, 'Application')} of ${counted(clusters.length, 'other cluster')}`;
+  return asking(live, clusters, because, situation);
+}
+
+function asking({ metadata }: KubeObject, seen: Json, because: string, situation: Situation): Planned | undefined {
+  const guard = {
     name: 'other-cluster',
-    object: name,
-    evidence: digestOf({ ...to }),
+    object: metadata.name,
+    evidence: digestOf(seen),
     overridable: true,
     asks: true,
-  };
-  if (whose === 'own' || isOverridden(guard, situation)) return undefined;
-  const which = whose === 'other' ? 'another cluster' : 'which may be another cluster';
-  const because = `Application ${name} deploys to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
-  return { effect: 'blocked', because, next: [], guards: [guard] };
+  } as const;
+  return isOverridden(guard, situation) ? undefined : { effect: 'blocked', because, next: [], guards: [guard] };
 }

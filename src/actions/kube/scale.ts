@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Destination } from '../../inventory/argocd-destination.ts';
 import { numberAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { labelOf } from '../../model/object-ref.ts';
@@ -7,6 +8,7 @@ import { scaleObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, refOf } from './object-ref.ts';
+import { askAboutStop, servedBy } from './other-clusters.ts';
 import { showKindOf } from '../next.ts';
 
 const input = z.strictObject({
@@ -22,6 +24,8 @@ type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly live?: KubeObject;
+  /** Where it is to stop a program of Argo CD: the destinations of the Applications. */
+  readonly served?: readonly Destination[];
 }
 
 /** Sets how many there should be; that they are there is for a check or kube/wait to see. */
@@ -34,12 +38,13 @@ export const kubeScale = defineAction<ReadWorld, Input, Seen>({
     onEitherCluster({ verbs: ['patch'], kinds: [kind], namespaces: [namespace], atMost: 1, worst: 'disruptive' }),
   observe: async (given, world, { endpoint }) => {
     const live = await world.kube(endpoint).get(kubeNameOf(given));
-    return live ? { live } : {};
+    if (!live) return {};
+    return given.replicas === 0 ? { live, served: await servedBy(live, world.kube(endpoint)) } : { live };
   },
   plan,
 });
 
-function plan(given: Input, { live }: Seen, situation: Situation): Planned {
+function plan(given: Input, { live, served = [] }: Seen, situation: Situation): Planned {
   const { endpoint } = situation;
   const label = labelOf(refOf(given, endpoint, undefined));
   const next = [showKindOf(given)];
@@ -50,7 +55,8 @@ function plan(given: Input, { live }: Seen, situation: Situation): Planned {
   if (replicas === given.replicas || (given.orMore && replicas > given.replicas))
     return { effect: 'satisfied', because: `${label} has ${replicas} replicas` };
   const held = heldElsewhere(live, { ...live, spec: { replicas: given.replicas } }, situation);
-  if (held) return held;
+  const stop = held ?? askAboutStop(live, served, situation);
+  if (stop) return stop;
   const change = scaleObject({
     object: refOf(given, endpoint, live.metadata.uid),
     from: replicas,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { actingAtHome, withHome } from '../../../src/actions/argocd/own-argocd.ts';
+import { actingAtHome, withOthers } from '../../../src/actions/argocd/own-argocd.ts';
 import type { Planned, Situation } from '../../../src/model/action.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { make } from '../../consequences/objects.ts';
@@ -7,6 +7,7 @@ import { type Still, stillWorld } from '../../inventory/still-world.ts';
 import { SITUATION } from '../planning.ts';
 
 const AT_HUB: Situation = { ...SITUATION, endpoint: 'argocd' };
+const FROZEN: Planned = { effect: 'satisfied', because: 'frozen' };
 const HERE = 'https://kubernetes.default.svc';
 const ON = { automated: { prune: true } };
 
@@ -32,7 +33,7 @@ it.each<[string, JsonObject, JsonObject, object, string[]]>([
     const world = { ...own, kube: (endpoint: string) => (endpoint === 'argocd' ? hub : home) };
     const acting = await actingAtHome({ argocdNamespace: 'argocd', ...scope }, world, AT_HUB);
     expect(acting).toEqual(names);
-    const { effect } = withHome({ effect: 'satisfied', because: 'frozen' }, acting, AT_HUB);
+    const { effect } = withOthers(FROZEN, { home: acting, passesHub: false }, AT_HUB);
     expect(effect).toBe(names.length > 0 ? 'blocked' : 'satisfied');
   },
 );
@@ -42,7 +43,7 @@ async function lookAtHome(still: Still): Promise<Planned> {
   const [home, hub] = [own.kube('cluster'), stillWorld({}).kube('cluster')];
   const world = { ...own, kube: (endpoint: string) => (endpoint === 'argocd' ? hub : home) };
   const acting = await actingAtHome({ argocdNamespace: 'argocd', all: true }, world, AT_HUB);
-  return withHome({ effect: 'satisfied', because: 'frozen' }, acting, AT_HUB);
+  return withOthers(FROZEN, { home: acting, passesHub: false }, AT_HUB);
 }
 
 it.each<[string, JsonObject]>([
@@ -63,4 +64,10 @@ it('a list that is refused is not taken for an empty one', async () => {
     because: expect.stringContaining('cannot list the Applications') as string,
   });
   expect(await lookAtHome({ unserved: ['Application'] })).toEqual({ effect: 'satisfied', because: 'frozen' });
+});
+
+it('a freeze that does not work on the hub of its target is blocked, or warns where the cluster has an Argo CD too', () => {
+  expect(withOthers(FROZEN, { home: [], passesHub: true }, SITUATION).effect).toBe('blocked');
+  const both = withOthers(FROZEN, { home: [], passesHub: true, survey: {} }, SITUATION);
+  expect([both.effect, both.mind]).toEqual(['satisfied', expect.stringContaining('does not freeze that one')]);
 });

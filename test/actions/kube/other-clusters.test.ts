@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { kubePatch } from '../../../src/actions/kube/patch.ts';
+import { kubeScale } from '../../../src/actions/kube/scale.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
+import { make } from '../../consequences/objects.ts';
+import { blockedBecause, planIn } from '../planning.ts';
+
+const application = (name: string, server: string) =>
+  make(`argoproj.io/v1alpha1 Application argocd/${name}`, { spec: { destination: { server } } });
+const WEST = application('west', 'https://west.example');
+const HERE = application('here', 'https://kubernetes.default.svc');
+const flux = (spec: JsonObject) => make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/west', { spec });
+
+it.each([
+  [WEST, { metadata: { annotations: { 'argocd.argoproj.io/skip-reconcile': 'true' } } }, 'blocked'],
+  [WEST, { metadata: { finalizers: [] } }, 'blocked'],
+  [WEST, { metadata: { annotations: { note: 'a' } } }, 'changes'],
+  [flux({ kubeConfig: { secretRef: { name: 'west' } } }), { spec: { suspend: true } }, 'blocked'],
+  [flux({}), { spec: { suspend: true } }, 'changes'],
+])('kube/patch asks before it steers a deployer of another cluster (%#)', async (live, patch, effect) => {
+  const {
+    apiVersion,
+    kind,
+    metadata: { name, namespace = '' },
+  } = live;
+  const input = { apiVersion, kind, namespace, name, patch, expect: 'false' };
+  expect((await planIn(kubePatch, input, { objects: [live] })).effect).toBe(effect);
+});
+
+it('kube/scale asks, with the count, before it stops an Argo CD that serves other clusters', async () => {
+  const name = 'argocd-application-controller';
+  const controller = make(`apps/v1 StatefulSet argocd/${name}`, { spec: { replicas: 1 } });
+  const input = { kind: 'StatefulSet', namespace: 'argocd', name, replicas: 0 };
+  const planned = await planIn(kubeScale, input, { objects: [controller, HERE, WEST] });
+  expect(blockedBecause(planned)).toContain('1 Application of 1 other cluster');
+  expect((await planIn(kubeScale, input, { objects: [controller, HERE] })).effect).toBe('changes');
+});
