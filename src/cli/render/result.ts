@@ -198,7 +198,7 @@ function nextLines(result: RunResult, width: number): string[] {
   const next: [string, string][] = [];
   if (outcome === 'unknown' && lost)
     next.push([
-      'Look what came of it, then say so:',
+      'See that it has ended, and what came of it. Then say so:',
       `drctl set-result ${name} ${quoted(lost.begun.id)} --as 'done|redo|skip|accepted' --because REASON`,
     ]);
   const open = inOrder(state.openQuestions);
