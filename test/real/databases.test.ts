@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { textAt } from '../../src/inventory/fields.ts';
 import { ec2Client, readKeys } from '../cluster/aws.ts';
 import { startCloudNativePg } from '../cluster/gitops/cloudnative-pg.ts';
 import { namespace, soon } from '../cluster/gitops/install.ts';
@@ -96,6 +97,18 @@ describe.skipIf(not !== undefined)(`the real CloudNativePG${not === undefined ? 
     return target();
   }
 
+  /** No CSI driver runs here, and the last look asks EC2 whether the machine of a pod has its disk. */
+  async function attachFor(place: string, member: string): Promise<void> {
+    const read = (path: string) => stage.client.expect('GET', `/api/v1/${path}`);
+    const nodeOf = async () => textAt(await read(`namespaces/${place}/pods/${member}`), 'spec', 'nodeName');
+    await soon('the pod to get a node', async () => (await nodeOf()) !== undefined);
+    const machine = textAt(await read(`nodes/${(await nodeOf()) ?? ''}`), 'spec', 'providerID')
+      ?.split('/')
+      .at(-1);
+    const disk = textAt(await read(`persistentvolumes/${place}-${member}`), 'spec', 'csi', 'volumeHandle');
+    await cloud.attach(disk ?? '', machine ?? '', '/dev/xvdf');
+  }
+
   function write(folder: string, objects: readonly object[]): string {
     const path = join(stage.cluster.access.directory, folder);
     mkdirSync(path, { recursive: true });
@@ -146,6 +159,7 @@ describe.skipIf(not !== undefined)(`the real CloudNativePG${not === undefined ? 
     await soon('the operator to start the primary', async () => (await pods()).length > 0);
     expect((await pods()).map(({ metadata }) => metadata.name)).toEqual([PRIMARY]);
     await applyObjects(stage.client, [replica('orders-2'), replica('orders-3')]);
+    for (const serial of MEMBERS) await attachFor('pg', `orders-${serial}`);
     assertCode(await stage.run(['resume', documentOf(short).run, '--yes', '--json']), 0);
   });
 
