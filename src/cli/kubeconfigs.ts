@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { listAt, textAt } from '../inventory/fields.ts';
+import { exactTextAt, listAt } from '../inventory/fields.ts';
 import { DrctlError, messageOf } from '../model/errors.ts';
 import { parseYaml } from '../model/yaml.ts';
 
@@ -22,7 +22,7 @@ export function fileWith(context: string, given: string | undefined): string {
 
 export function contextsIn(file: string): string[] {
   const [document] = parseYaml({ file, text: read(file) });
-  return listAt(document?.value, 'contexts').flatMap((one) => textAt(one, 'name') ?? []);
+  return listAt(document?.value, 'contexts').flatMap((one) => exactTextAt(one, 'name') ?? []);
 }
 
 function read(file: string): string {

@@ -12,14 +12,19 @@ export function fieldOf(object: unknown, ...path: readonly (string | number)[]):
   return value;
 }
 
+/** A non-empty text at the path, letter for letter. Kubernetes writes an unset text as absent or as `""`; both read as undefined. */
+export function exactTextAt(object: unknown, ...path: readonly (string | number)[]): string | undefined {
+  const value = fieldOf(object, ...path);
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
 /**
- * A non-empty text at the path. Kubernetes writes an unset text as absent or as `""`; both read as undefined.
- * A field that names another object is read as a `plainName`: the API server checks few of these.
+ * The same, but a field that names another object is read as a `plainName`: the API server checks few of these, and they go into commands.
+ * Use `exactTextAt` for a name that may be any text, as that of a role or of a context.
  */
 export function textAt(object: unknown, ...path: readonly (string | number)[]): string | undefined {
-  const value = fieldOf(object, ...path);
-  if (typeof value !== 'string' || value === '') return undefined;
-  return isReference(path) ? plainName(value) : value;
+  const text = exactTextAt(object, ...path);
+  return text !== undefined && isReference(path) ? plainName(text) : text;
 }
 
 const REFERENCE = /^(?:name|namespace|kind|snapshotHandle|storageLocation)$|Name(?:space)?$/;

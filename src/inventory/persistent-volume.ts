@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject } from '../model/json.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { operatorOfVolume, writtenBackOf, type WrittenBack } from './deployed.ts';
-import { fieldOf, listAt, textAt, textsAt } from './fields.ts';
+import { exactTextAt, fieldOf, listAt, textAt, textsAt } from './fields.ts';
 import { bytesOf } from './quantity.ts';
 import { IN_TREE_EBS, inTreeSourceOf, isEbs, normaliseHandle } from './volume-handle.ts';
 import { classNameOf } from './class-name.ts';
@@ -138,7 +138,7 @@ function addressOf(pv: KubeObject): string | undefined {
   return (
     keys
       .toSorted()
-      .map((key) => `${key}=${textAt(attributes, key) ?? ''}`)
+      .map((key) => `${key}=${exactTextAt(attributes, key) ?? ''}`)
       .join(' ') || undefined
   );
 }

@@ -21,7 +21,7 @@ export function commandLine([program = '', ...words]: readonly string[]): string
 
 /**
  * A name from a field that anybody may fill with any text. Names go into commands that people paste, so each sign that a shell acts on becomes `_`.
- * No Kubernetes object has such a name, so the result names none either.
+ * No volume, claim or workload has such a name, so the result names none either.
  */
 export function plainName(text: string): string {
   return text.replaceAll(/[\s\p{Cc};&|$`<>()'"\\!]/gu, '_');

@@ -128,9 +128,6 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
       text: `Claim ${name} is on ${pv.name}, and not on ${choice}, which a person has chosen for it`,
       look,
     };
-  const unfit = at.mounted.has(claim.name) ? undefined : unfitText(pv, at.nodes, at.disks?.get(id ?? '')?.zone);
-  if (unfit !== undefined)
-    return { state: 'bad', text: `No pod can use claim ${name}: ${unfit}`, look: `kubectl get pv ${pv.name} -o yaml` };
   const picked = onFreeVolume(claim, pv, at);
   if (picked) return picked;
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
@@ -142,8 +139,17 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
     ofAnotherLife(claim, pv, at) ??
     later ??
     (disk && (besideSnapshot(claim, disk, at) ?? againstNotes(claim, disk, at))) ??
+    withoutNode(claim, pv, disk, at) ??
     found
   );
+}
+
+/** It comes after all doubts about the data: a person may well accept this one. A pod that waits for a node says so itself. */
+function withoutNode(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, at: Indexed): Finding | undefined {
+  const unfit = at.mounted.has(claim.name) ? undefined : unfitText(pv, at.nodes, disk?.zone);
+  if (unfit === undefined) return undefined;
+  const text = `No pod can use claim ${claim.namespace}/${claim.name} now: ${unfit}. If an autoscaler makes such a node when a pod needs it, answer "accept"`;
+  return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
 }
 
 /** An old volume is not the claim's own only because the two are bound now. */

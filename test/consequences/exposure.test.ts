@@ -33,10 +33,10 @@ describe('an object that lets somebody in', () => {
     ['shop', 0],
   ])('a role with all rights, bound in %s', (namespace, count) => {
     const rules = [{ apiGroups: ['*'], resources: ['*'], verbs: ['*'] }];
-    const role = { ...make('rbac.authorization.k8s.io/v1 ClusterRole all'), rules };
+    const role = { ...make('rbac.authorization.k8s.io/v1 ClusterRole all'), metadata: { name: 'all rights' }, rules };
     const binding = {
       ...make(`rbac.authorization.k8s.io/v1 RoleBinding ${namespace}/all`),
-      roleRef: { kind: 'ClusterRole', name: 'all' },
+      roleRef: { kind: 'ClusterRole', name: 'all rights' },
     };
     expect(after([role], applying(binding, true))).toHaveLength(count);
   });

@@ -19,6 +19,13 @@ it.each([
   expect(wrongIn(found).filter((one) => one.includes('No pod can use claim'))).toHaveLength(count);
 });
 
+it('a disk that is gone comes before a node that does not fit', async () => {
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [within('pool', 'old')] }] } };
+  const picky = { ...volume, spec: { ...(volume['spec'] as object), nodeAffinity } };
+  const found = await look({ objects: [claim, picky, nodeObject()], volumes: [] });
+  expect(wrongIn(found)[0]).toContain('EC2 has no volume vol-0');
+});
+
 it.each(['v1 Service', 'apps/v1 Deployment', 'apps/v1 DaemonSet'])('a %s that is being deleted', async (type) => {
   const one = make(`${type} shop/web`);
   const leaving = { ...one, metadata: { ...one.metadata, deletionTimestamp: '2026-11-20T11:00:00Z' } };

@@ -47,7 +47,7 @@ import {
   surveyArgo,
 } from './survey.ts';
 import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
-import { actingAtHome, type OtherArgocd, withOthers } from './own-argocd.ts';
+import { actingAtHome, type OtherArgocd, withOtherArgocd } from './own-argocd.ts';
 import { straySetsText } from './stray-sets.ts';
 
 const input = z.strictObject(scopeInput).refine(namesOneScope, ONE_SCOPE);
@@ -99,7 +99,8 @@ export const argocdFreeze = defineAction<ReadWorld, Input, Seen>({
       (ifAllowed) => observe(given, world, situation, { ifAllowed, ...(only && { only }) }),
       (seen) => plan(given, seen, situation),
     ),
-  plan: (given, seen, situation) => withOthers(withUnseen(plan(given, seen, situation), seen.unseen), seen, situation),
+  plan: (given, seen, situation) =>
+    withOtherArgocd(withUnseen(plan(given, seen, situation), seen.unseen), seen, situation),
 });
 
 async function observe(
@@ -122,7 +123,7 @@ async function observe(
   return {
     ...(survey && { survey }),
     now: targetTime(world),
-    passesHub: world.kube(situation.endpoint) !== world.kube('argocd'),
+    missesHub: world.kube(situation.endpoint) !== world.kube('argocd'),
     home: only ? [] : await actingAtHome(given, world, situation),
     strays: survey && !only ? await straySetsText(world.kube(situation.endpoint), survey, situation) : undefined,
     elsewhere: marks.filter((name) => !known.has(name) && !name.startsWith(BY_LABEL)),

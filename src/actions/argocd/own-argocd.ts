@@ -47,16 +47,16 @@ export interface OtherArgocd {
   /** Where the step works on the hub: the Applications of the cluster's own Argo CD that still sync; undefined if they cannot be listed. */
   readonly home: readonly string[] | undefined;
   /** The target names a hub, and the step does not work there. */
-  readonly passesHub: boolean;
+  readonly missesHub: boolean;
 }
 
 /** The same plan, with what the other Argo CD means for it. Without a `survey`, the step has found none where it works. */
-export function withOthers(
+export function withOtherArgocd(
   planned: Planned,
-  { home, passesHub, survey }: OtherArgocd & { readonly survey?: unknown },
+  { home, missesHub, survey }: OtherArgocd & { readonly survey?: unknown },
   situation: Situation,
 ): Planned {
-  return passesHub ? withoutHub(planned, survey !== undefined, situation) : withHome(planned, home, situation);
+  return missesHub ? withoutHub(planned, survey !== undefined, situation) : withHome(planned, home, situation);
 }
 
 /** What is on the hub is frozen first. The step is not done while `acting` go on, or while nobody knows whether any do. */

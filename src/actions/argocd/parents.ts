@@ -12,11 +12,21 @@ export interface Named {
   readonly name: string;
 }
 
+/** What tells where an Application deploys to, and the ApplicationSets that were read. */
+export interface Surroundings {
+  readonly whose: (to: Destination) => Whose;
+  readonly sets: readonly KubeObject[];
+}
+
 /**
  * Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. Who deploys its ApplicationSet counts too:
  * if that prunes the set, the Application goes with it. What an Application lists on another cluster only has the same name.
  */
-export function parentsOf({ object, name }: Named, all: readonly Named[], whose: (to: Destination) => Whose): string[] {
+export function parentsOf(
+  { object, name }: Named,
+  all: readonly Named[],
+  { whose, sets: known }: Surroundings,
+): string[] {
   const { metadata } = object;
   const names = new Set(all.map((one) => one.name));
   // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
@@ -33,12 +43,24 @@ export function parentsOf({ object, name }: Named, all: readonly Named[], whose:
         (textAt(one, 'namespace') ?? metadata.namespace) === metadata.namespace,
     ),
   );
+  const below = [object, ...known.filter((one) => sets.some((set) => set.name === one.metadata.name))];
+  // a hub may be registered under its own address, which looks like that of another cluster: then only a mark tells
   const here = listing.filter(
-    (other) => !deploysElsewhere(other.object) || whose(statedDestinationOf(other.object)) !== 'other',
+    (other) =>
+      !deploysElsewhere(other.object) ||
+      whose(statedDestinationOf(other.object)) !== 'other' ||
+      (sets.length > 0 && below.length === 1) ||
+      below.some((one) => hasMarkOf(other, one)),
   );
   // a mark says `team-a_shop` for an Application outside the namespace of Argo CD
   const found = [...marked.map((mark) => mark?.replace('_', '/')), ...here.map((one) => one.name)];
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
+}
+
+/** Argo CD may track by any label. */
+function hasMarkOf({ name }: Named, object: KubeObject): boolean {
+  const marks = [trackedBy(object), ...Object.values(object.metadata.labels ?? {})];
+  return marks.some((mark) => mark?.replace('_', '/') === name);
 }
 
 /** Deployers that it would make again. An ApplicationSet or a Flux object counts if it is OutOfSync: that status does not tell a missing object from a changed one. */

@@ -22,7 +22,7 @@ import {
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, noteOf } from './note.ts';
-import { fluxParentOf, missingBelow, type Named, parentsOf, trackedBy } from './parents.ts';
+import { fluxParentOf, missingBelow, type Named, parentsOf, type Surroundings, trackedBy } from './parents.ts';
 import { setsAhead, type SetsAhead } from './sets-ahead.ts';
 
 export const ARGO_API = 'argoproj.io/v1alpha1';
@@ -182,8 +182,8 @@ export async function surveyArgo(
     seenHere.map(({ object }) => statedDestinationOf(object)),
     situation,
   );
-  const all = named.map((one) => factsOf(one, named, whose, situation));
   const generators = sets ? await kube.list(ARGO_API, 'ApplicationSet', { namespace }) : [];
+  const all = named.map((one) => factsOf(one, named, { whose, sets: generators }, situation));
   const setNames = generators.map(({ metadata }) => metadata.name);
   const inScope = all.filter((one) => isMeant(one, scope));
   const isOurs = (one: ApplicationFacts): boolean =>
@@ -289,7 +289,7 @@ function nameOf({ metadata: { name, namespace } }: KubeObject, home: string): st
 function factsOf(
   { object, name }: Named,
   all: readonly Named[],
-  whose: (destination: Destination) => Whose,
+  around: Surroundings,
   situation: Situation,
 ): ApplicationFacts {
   const { metadata } = object;
@@ -312,7 +312,7 @@ function factsOf(
     uid: metadata.uid ?? '',
     namespaces: namespacesOf(object),
     to,
-    cluster: whose(to),
+    cluster: around.whose(to),
     annotations,
     ...(isJsonObject(automated) && { automated }),
     acts: isJsonObject(automated) && automated['enabled'] !== false,
@@ -335,7 +335,7 @@ function factsOf(
     ...(annotations[UNFREEZING] !== undefined && { unfreezing: annotations[UNFREEZING] }),
     ...(set === undefined ? { operator: operatorOver(object) } : { set }),
     ...(flux !== undefined && { flux }),
-    parents: parentsOf({ object, name }, all, whose),
+    parents: parentsOf({ object, name }, all, around),
     missingBelow: missingBelow(object, all),
     sync: textAt(object, 'status', 'sync', 'status') ?? 'Unknown',
     ...(blind !== undefined && { blind }),

@@ -12,7 +12,7 @@ import { onEitherCluster } from '../scopes.ts';
 import { partOf, sameForServer } from './compare.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, objectShape, refOf } from './object-ref.ts';
-import { askAboutOthers } from './other-clusters.ts';
+import { askAboutOthers } from './shared-deployers.ts';
 import { showKindOf } from '../next.ts';
 import { refusalOfRelease } from './held-here.ts';
 

@@ -8,7 +8,7 @@ import { scaleObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, refOf } from './object-ref.ts';
-import { askAboutStop, servedBy } from './other-clusters.ts';
+import { askAboutStop, servedBy } from './shared-deployers.ts';
 import { showKindOf } from '../next.ts';
 
 const input = z.strictObject({

@@ -26,7 +26,9 @@ export function askAboutPassedDisk(
     const name = `${claim.namespace}/${claim.name}`;
     const taken = one.bare.disk?.id ?? one.bare.dump?.metadata.name ?? '';
     const ifTaken = `if ${taken} is right: --choose ${name}=${taken}`;
-    const late = lateDisksOf(one).find(({ clusters }) => clusters.some((each) => lost.includes(each)));
+    const late = lateDisksOf({ match: one.match, only: one.bare }).find(({ clusters }) =>
+      clusters.some((each) => lost.includes(each)),
+    );
     if (late)
       return {
         effect: 'blocked',
@@ -53,8 +55,8 @@ function isUnchosen({ match }: Option): boolean {
 }
 
 /** Disks with the tags of the claim that were made empty after the incident start, and that no PersistentVolume here is on. */
-function lateDisksOf({ match }: Option): CloudVolume[] {
-  return match.setAside.flatMap(({ pv, cloud }) => (pv || !cloud ? [] : cloud));
+function lateDisksOf({ match, only }: Option): CloudVolume[] {
+  return match.setAside.flatMap(({ pv, cloud }) => (pv || !cloud || cloud.id === only?.disk?.id ? [] : cloud));
 }
 
 function lostFlags(lost: readonly string[], { clusters }: CloudVolume): string {
@@ -73,10 +75,9 @@ export function passedLoss(
 
 function lateText(options: readonly Option[]): string | undefined {
   const [first, ...more] = options.filter(({ match, only }) => only ?? match.own).flatMap(lateDisksOf);
-  const others = more.length === 0 ? '' : ` (and ${more.length} more like it)`;
   return (
     first &&
-    `${first.id} was made for claim ${claimIn(first)?.name ?? ''} after the incident start, and is not used${others}. What was written there is not copied back`
+    `${first.id} was made for claim ${claimIn(first)?.name ?? ''} after the incident start, and is not used${moreText(more)}. What was written there is not copied back`
   );
 }
 
@@ -85,7 +86,7 @@ function olderText(options: readonly Option[], { cloud }: Survey, { cluster }: S
   if (cluster?.lost === undefined) return undefined;
   const idle = (cloud?.elsewhere ?? []).filter(({ attachments }) => attachments.length === 0);
   const byClaim = Map.groupBy(idle, (disk) => claimIn(disk)?.name);
-  const [older] = options
+  const [older, ...more] = options
     .filter((one) => isUnchosen(one) && one.match.claim.dumpedOn === undefined)
     .flatMap(({ match, only }) => {
       const made = (only?.disk ?? match.own?.cloud)?.createTime ?? '';
@@ -93,6 +94,10 @@ function olderText(options: readonly Option[], { cloud }: Survey, { cluster }: S
     });
   return (
     older &&
-    `The older disk ${older.id} of claim ${claimIn(older)?.name ?? ''} is not used: its tags name cluster ${older.clusters.join(' and ')}. If your cluster had taken it over, as in an earlier recovery, THAT one has the data. Only then, run with ${lostFlags(cluster.lost, older)}`
+    `The older disk ${older.id} of claim ${claimIn(older)?.name ?? ''} is not used${moreText(more)}: its tags name cluster ${older.clusters.join(' and ')}. If your cluster had taken it over, as in an earlier recovery, THAT one has the data. Only then, run with ${lostFlags(cluster.lost, older)}`
   );
+}
+
+function moreText(more: readonly CloudVolume[]): string {
+  return more.length === 0 ? '' : ` (and ${more.length} more like it; drctl volumes shows all)`;
 }

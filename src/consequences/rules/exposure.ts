@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { kubeWriteOf } from '../../changes/index.ts';
-import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { exactTextAt, fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { selects } from '../../inventory/label-selector.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
@@ -84,7 +84,8 @@ function aggregates(into: KubeObject, { kind, metadata }: KubeObject): boolean {
 }
 
 function binds(binding: KubeObject, { kind, metadata }: KubeObject): boolean {
-  const isNamed = textAt(binding, 'roleRef', 'kind') === kind && textAt(binding, 'roleRef', 'name') === metadata.name;
+  const isNamed =
+    textAt(binding, 'roleRef', 'kind') === kind && exactTextAt(binding, 'roleRef', 'name') === metadata.name;
   return isNamed && (kind === 'ClusterRole' || binding.metadata.namespace === metadata.namespace);
 }
 

@@ -34,8 +34,10 @@ export const operators: ConsequenceRule = {
     const thing = is ?? was;
     if (!thing) return [];
     if (!is && thing.object.kind === 'CustomResourceDefinition') return withoutKind(thing, view);
-    if (!isCustom(thing.object.apiVersion, thing.object.kind))
-      return was ? (follows ? [] : byOtherKind(was, is, view)) : filledAgain(thing);
+    if (!isCustom(thing.object.apiVersion, thing.object.kind)) {
+      if (!was) return filledAgain(thing);
+      return follows ? [] : byOtherKind(was, is, view);
+    }
     if (was && is && (isSame(was, is) || isOnlyPaused(was, is))) return [];
     const name = nameOf(thing);
     const volumes = volumesOf(thing, view);

@@ -22,19 +22,27 @@ it('stops who deploys the ApplicationSet of an Application, and starts it again'
   expect(hub.acting).toEqual(['root', 'shop', 'other']);
 });
 
-it.each(['Application', 'ApplicationSet'])(
-  'leaves alone who deploys an %s of the same name to another cluster',
-  async (kind) => {
-    const resources = [{ kind, name: 'shop', namespace: 'argocd' }];
-    const hub = new Hub(
-      controller(SETS, 'Deployment'),
-      app('west-root', { server: WEST, namespace: 'argocd', status: { resources } }),
-      app('shop', { server: EAST, set: 'shop' }),
-    );
-    await hub.carryOut('freeze', ALL, of('east'));
-    expect(hub.acting).toEqual(['west-root']);
-  },
-);
+it.each([
+  ['Application', {}, ['root']],
+  ['ApplicationSet', {}, ['root']],
+  [
+    'ApplicationSet',
+    { annotations: { 'argocd.argoproj.io/tracking-id': 'root:argoproj.io/ApplicationSet:argocd/shop' } },
+    [],
+  ],
+  ['ApplicationSet', { labels: { 'example.org/deployed-by': 'root' } }, []],
+])('who lists an %s at another address is its parent only with a mark: %j', async (kind, marks, acting) => {
+  const resources = [{ kind, name: 'shop', namespace: 'argocd' }];
+  const metadata = { name: 'shop', namespace: 'argocd', ...marks };
+  const hub = new Hub(
+    controller(SETS, 'Deployment'),
+    { apiVersion: 'argoproj.io/v1alpha1', kind: 'ApplicationSet', metadata },
+    app('root', { server: WEST, namespace: 'argocd', status: { resources } }),
+    app('shop', { server: EAST, set: 'shop' }),
+  );
+  await hub.carryOut('freeze', ALL, of('east'));
+  expect(hub.acting).toEqual(acting);
+});
 
 it('names an app of apps that has lost its child, and a Flux beside Argo CD on a hub', async () => {
   const labels = { 'kustomize.toolkit.fluxcd.io/name': 'apps', 'kustomize.toolkit.fluxcd.io/namespace': 'flux-system' };

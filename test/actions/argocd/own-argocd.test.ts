@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { actingAtHome, withOthers } from '../../../src/actions/argocd/own-argocd.ts';
+import { actingAtHome, withOtherArgocd } from '../../../src/actions/argocd/own-argocd.ts';
 import type { Planned, Situation } from '../../../src/model/action.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { make } from '../../consequences/objects.ts';
@@ -33,7 +33,7 @@ it.each<[string, JsonObject, JsonObject, object, string[]]>([
     const world = { ...own, kube: (endpoint: string) => (endpoint === 'argocd' ? hub : home) };
     const acting = await actingAtHome({ argocdNamespace: 'argocd', ...scope }, world, AT_HUB);
     expect(acting).toEqual(names);
-    const { effect } = withOthers(FROZEN, { home: acting, passesHub: false }, AT_HUB);
+    const { effect } = withOtherArgocd(FROZEN, { home: acting, missesHub: false }, AT_HUB);
     expect(effect).toBe(names.length > 0 ? 'blocked' : 'satisfied');
   },
 );
@@ -43,7 +43,7 @@ async function lookAtHome(still: Still): Promise<Planned> {
   const [home, hub] = [own.kube('cluster'), stillWorld({}).kube('cluster')];
   const world = { ...own, kube: (endpoint: string) => (endpoint === 'argocd' ? hub : home) };
   const acting = await actingAtHome({ argocdNamespace: 'argocd', all: true }, world, AT_HUB);
-  return withOthers(FROZEN, { home: acting, passesHub: false }, AT_HUB);
+  return withOtherArgocd(FROZEN, { home: acting, missesHub: false }, AT_HUB);
 }
 
 it.each<[string, JsonObject]>([
@@ -67,7 +67,7 @@ it('a list that is refused is not taken for an empty one', async () => {
 });
 
 it('a freeze that does not work on the hub of its target is blocked, or warns where the cluster has an Argo CD too', () => {
-  expect(withOthers(FROZEN, { home: [], passesHub: true }, SITUATION).effect).toBe('blocked');
-  const both = withOthers(FROZEN, { home: [], passesHub: true, survey: {} }, SITUATION);
+  expect(withOtherArgocd(FROZEN, { home: [], missesHub: true }, SITUATION).effect).toBe('blocked');
+  const both = withOtherArgocd(FROZEN, { home: [], missesHub: true, survey: {} }, SITUATION);
   expect([both.effect, both.mind]).toEqual(['satisfied', expect.stringContaining('does not freeze that one')]);
 });

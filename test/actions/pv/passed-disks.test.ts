@@ -55,6 +55,14 @@ describe('a disk that was made for the claim after the incident start', () => {
     expect([planned.effect, lossIn(planned)]).toEqual(['changes', expect.stringMatching(/^vol-1 .* is not used/)]);
   });
 
+  it.each(['prod-1', ''])(
+    'is neither asked about nor called unused where a dump gives it to the claim (%j)',
+    async (cluster) => {
+      const planned = await rebuilt(worldOf([disk('vol-1', cluster, LATE)], [dumpOf('vol-1')]));
+      expect([planned.effect, lossIn(planned)]).toEqual(['changes', '']);
+    },
+  );
+
   it('is named as a loss where nothing tells who has made it', async () => {
     expect(lossIn(await rebuilt(worldOf([disk('vol-0', 'prod-1'), disk('vol-1', '', LATE)])))).toContain('vol-1');
   });
@@ -73,6 +81,7 @@ describe('a disk with the tag of an earlier cluster', () => {
 
   it('is named where it is older and unused, and not where a machine has it', async () => {
     expect(lossIn(await rebuilt(worldOf(both)))).toContain('--lost-cluster prod-1 --lost-cluster prod-0');
+    expect(lossIn(await rebuilt(worldOf([...both, disk('vol-2', 'prod-0', older)])))).toContain('and 1 more');
     const staging = disk('vol-0', 'staging', { ...older, ...IN_USE });
     expect(lossIn(await rebuilt(worldOf([staging, disk('vol-1', 'prod-1')])))).toBe('');
   });

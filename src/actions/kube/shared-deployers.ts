@@ -34,7 +34,11 @@ function steers(patch: JsonObject): boolean {
 
 /** Where `live` is a program of Argo CD: the destinations of all Applications, as far as they can be read. */
 export async function servedBy(live: KubeObject, kube: KubeReader): Promise<readonly Destination[]> {
-  const isOfArgocd = /argo-?cd/.test(JSON.stringify([live.metadata.name, live.metadata.labels]));
+  const { name, labels = {} } = live.metadata;
+  // what Argo CD only deploys may have its tracking label
+  const isOfArgocd = /argo-?cd/.test(
+    [name, labels['app.kubernetes.io/name'], labels['app.kubernetes.io/part-of']].join(),
+  );
   if (!isOfArgocd || !(await kube.resource(ARGO_API, 'Application'))) return [];
   return (await ifSeen(kube.facts(ARGO_API, 'Application', {}, statedDestinationOf))) ?? [];
 }
@@ -49,7 +53,7 @@ export function askAboutStop(
   const others = served.filter((to) => whose(to) !== 'own');
   const clusters = [...new Set(others.map(clusterLabelOf))].toSorted();
   if (others.length === 0) return undefined;
-  const because = `stop ${live.metadata.name}? Its Argo CD also has ${counted(others.length, 'Application')} of ${counted(clusters.length, 'other cluster')}`;
+  const because = `stop ${live.metadata.name}, a program of Argo CD? It also serves ${counted(others.length, 'Application')} of ${counted(clusters.length, 'other cluster')}`;
   return asking(live, clusters, because, situation);
 }
 

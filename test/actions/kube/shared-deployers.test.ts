@@ -34,4 +34,9 @@ it('kube/scale asks, with the count, before it stops an Argo CD that serves othe
   const planned = await planIn(kubeScale, input, { objects: [controller, HERE, WEST] });
   expect(blockedBecause(planned)).toContain('1 Application of 1 other cluster');
   expect((await planIn(kubeScale, input, { objects: [controller, HERE] })).effect).toBe('changes');
+  const web = make('apps/v1 StatefulSet argocd/web', {
+    labels: { 'argocd.argoproj.io/instance': 'here' },
+    spec: { replicas: 1 },
+  });
+  expect((await planIn(kubeScale, { ...input, name: 'web' }, { objects: [web, HERE, WEST] })).effect).toBe('changes');
 });
