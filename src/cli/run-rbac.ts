@@ -43,7 +43,12 @@ async function missingOn(
 ): Promise<Json[]> {
   const { world, close } = await tools.openWorld(targetOf(flags.target, tools), { userAgent: 'rbac' });
   try {
-    const user = flags.user ?? (await ifSeen(world.caller()))?.kubernetes;
+    const caller = (await ifSeen(world.caller()))?.kubernetes;
+    const user = flags.user ?? caller;
+    if (user !== caller)
+      process.stderr.write(
+        `warning: --missing checks YOUR rights, not those of ${user ?? ''}. That user must run it, or leave --missing out to get all rights.\n`,
+      );
     if (user === undefined)
       process.stderr.write('warning: drctl cannot tell who you are. Name the user with --user.\n');
     return await missingRoles(rolesFor(user), world.kube('cluster'));

@@ -1,8 +1,9 @@
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { hasNoBytes, wasEmpty } from './copied-bytes.ts';
-import { textAt } from './fields.ts';
+import { numberAt, textAt } from './fields.ts';
 import { backupEndsIn } from './file-restores.ts';
 import { LATELY, RECENT } from './lately.ts';
+import { definedOf } from './persistent-volume.ts';
 
 /** By the `veleroLabel` of a backup: the claims whose files it has, or whose snapshot a data mover has taken away. None, where it has found each volume empty. */
 export type CopiedFiles = ReadonlyMap<string, ReadonlySet<string>>;
@@ -19,20 +20,38 @@ interface Among {
 }
 
 /** A Backup does not count its copies of files: pods ask for them by an annotation (velero docs: file-system-backup, opt-in). */
-export async function copiedFiles(
+export async function copiedFiles(namespace: string, kube: KubeReader, among: Among = {}): Promise<CopiedFiles> {
+  return claimsByBackup(await fileCopiesIn(namespace, kube, among));
+}
+
+/** The copy of one claim's files in one backup. */
+export interface FileCopy {
+  /** Its `veleroLabel`. */
+  readonly backup: string;
+  readonly claim: string;
+  readonly isEmpty: boolean;
+  /** Of the claim, where Velero has noted it. */
+  readonly uid?: string;
+  readonly bytes?: number;
+}
+
+export async function fileCopiesIn(
   namespace: string,
   kube: KubeReader,
-  { only, withBytes = false }: Among = {},
-): Promise<CopiedFiles> {
+  { only, withBytes }: Among,
+): Promise<FileCopy[]> {
   const found = FILE_BACKUP_KINDS.filter(({ kind }) => kind === (only ?? kind)).map(
     async ({ versions: [apiVersion], kind }) =>
       (await kube.resource(apiVersion, kind)) === undefined
         ? []
         : kube.facts(apiVersion, kind, {}, (one) => partOf(one, namespace, withBytes ? hasNoBytes : wasEmpty)),
   );
-  const parts = (await Promise.all(found)).flat(2);
+  return (await Promise.all(found)).flat(2);
+}
+
+export function claimsByBackup(copies: readonly FileCopy[]): CopiedFiles {
   return new Map(
-    [...Map.groupBy(parts, ({ backup }) => backup)].map(([backup, all]) => [
+    [...Map.groupBy(copies, ({ backup }) => backup)].map(([backup, all]) => [
       backup,
       new Set(all.flatMap(({ claim, isEmpty }) => (isEmpty ? [] : claim))),
     ]),
@@ -60,16 +79,16 @@ export async function lastFileBackups(
   return recent.flatMap(({ backup, names, time }) => [...names].map((claim) => ({ claim, backup, time })));
 }
 
-function partOf(
-  part: KubeObject,
-  namespace: string,
-  isEmpty: typeof wasEmpty,
-): { backup: string; claim: string; isEmpty: boolean }[] {
+function partOf(part: KubeObject, namespace: string, isEmpty: typeof wasEmpty): FileCopy[] {
   const { labels = {}, annotations = {} } = part.metadata;
   const claim = textAt(part, 'spec', 'sourcePVC') ?? annotations['velero.io/pvc-name'];
   const place = textAt(part, 'spec', 'sourceNamespace') ?? textAt(part, 'spec', 'pod', 'namespace');
   const isWhole = textAt(part, 'status', 'phase') === 'Completed';
+  const known = definedOf({
+    uid: labels['velero.io/pvc-uid'],
+    bytes: numberAt(part, 'status', 'progress', 'totalBytes'),
+  });
   return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: isEmpty(part) }]
+    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: isEmpty(part), ...known }]
     : [];
 }

@@ -4,6 +4,8 @@ export interface VolumeBefore {
   readonly handle: string | undefined;
   readonly namespace: string;
   readonly claim: string;
+  /** Of a claim that was deleted by then. A restore of files names a claim by that. */
+  readonly goneUid?: string;
   /** Its reclaim policy. Journals of earlier versions lack it. */
   readonly policy?: string;
   /** As its PersistentVolume had them. The last look derives the next two from these, because the incident start may be said later. */

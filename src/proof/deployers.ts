@@ -1,5 +1,6 @@
 import { isActing, stopLine } from '../inventory/acting.ts';
-import { fieldOf } from '../inventory/fields.ts';
+import { deploysElsewhere } from '../inventory/argocd-destination.ts';
+import { fieldOf, listAt, textAt } from '../inventory/fields.ts';
 import { FLUX_DEPLOYERS, fluxNamespacesOf, servedOf } from '../inventory/flux.ts';
 import { isCascadePending } from '../inventory/leaving-deployers.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
@@ -15,18 +16,55 @@ const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, 
 
 /**
  * Deployers of these namespaces that are being deleted, or that somebody has started after drctl stopped them. Nobody has asked what they delete, so what
- * looks recovered now may be gone a minute later. Only those on the target's own cluster are looked at.
+ * looks recovered now may be gone a minute later. A deletion
+ * counts from any deployer above them too. Only those on the target's own cluster are looked at.
  */
 export async function deployerFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
+  const unlisted: Finding[] = [];
   const found = DEPLOYERS.map(async ({ kind, versions }) => {
     const version = await servedOf(kind, versions, kube);
     if (version === undefined) return [];
-    const listed = kube.facts(version, kind, {}, (one) =>
-      placesOf(one).some((place) => namespaces.includes(place)) ? findingsAmong([one]) : [],
-    );
-    return (await unlessForbidden(listed, undefined))?.flat() ?? [unlistedFinding(kind, version)];
+    const listed = await unlessForbidden(kube.facts(version, kind, {}, deployerOf), undefined);
+    if (!listed) unlisted.push(unlistedFinding(kind, version));
+    return listed ?? [];
   });
-  return (await Promise.all(found)).flat();
+  const all = (await Promise.all(found)).flat();
+  const own = new Set(all.filter(({ places }) => places.some((place) => namespaces.includes(place))));
+  const findings = [...own].flatMap((one) => findingsAmong(one.odd));
+  // a Set also gives what is added while it is read
+  for (const child of own)
+    for (const parent of all.filter((one) => !own.has(one) && one.children.includes(child.key))) {
+      own.add(parent);
+      findings.push(...parent.odd.filter(isCascadePending).map(leavingFinding));
+    }
+  return [...findings, ...unlisted.toSorted((a, b) => a.text.localeCompare(b.text))];
+}
+
+interface Deployer {
+  /** `Kind namespace/name`, as are the deployers that it lists. */
+  readonly key: string;
+  readonly children: readonly string[];
+  readonly places: readonly string[];
+  /** Itself, if it is being deleted or was started again. */
+  readonly odd: readonly KubeObject[];
+}
+
+function deployerOf(object: KubeObject): Deployer {
+  const ofArgocd = deploysElsewhere(object) ? [] : listAt(object, 'status', 'resources');
+  // an entry of Flux is `namespace_name_group_kind`
+  const ofFlux = listAt(object, 'status', 'inventory', 'entries').map((one) => {
+    const [namespace, name, , kind] = textAt(one, 'id')?.split('_') ?? [];
+    return { namespace, name, kind };
+  });
+  const keyOf = (one: unknown): string => `${textAt(one, 'kind')} ${textAt(one, 'namespace')}/${textAt(one, 'name')}`;
+  return {
+    key: keyOf({ ...object.metadata, kind: object.kind }),
+    children: [...ofArgocd, ...ofFlux]
+      .filter((one) => DEPLOYERS.some(({ kind }) => kind === textAt(one, 'kind')))
+      .map(keyOf),
+    places: placesOf(object),
+    odd: isCascadePending(object) || isRestarted(object) ? [object] : [],
+  };
 }
 
 /** For a kind of deployer that may not be listed. `where` stands after the kind in the sentence. */

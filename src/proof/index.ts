@@ -265,7 +265,7 @@ async function claimsIn(
   const ofPods = recovered.onlyData ? [] : [...waiting, ...idleMemberFindings(said.operated, place, pods, from)];
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
-  const harmed = [...(await overwrittenFindings(left, from, kube)), ...misusedFindings(place, cloud, recovered)];
+  const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
   return [gone, missing, harmed, copied, ofPods, refused, stand, crossed].flat();
 }
 

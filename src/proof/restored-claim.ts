@@ -61,11 +61,11 @@ function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Fi
   return { state: 'unseen', text, look: `velero backup describe ${backup}` };
 }
 
-/** Of a restore by hand. A step has looked at the bytes of its backup. */
+/** Also of a restore by a step: one claim may have got nothing, while the others have their files. */
 function withoutBytes(claim: ClaimFacts, { files, pvs }: Indexed): Finding | undefined {
   const { namespace, name, restoredBy = '', volumeName = '' } = claim;
-  if (isRestoredByStep(claim) || !gotNoBytes(claim, files, pvs.get(volumeName)?.createdAt ?? '')) return undefined;
-  const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look for old data in the volume. If it has none, restore an earlier backup`;
+  if (!gotNoBytes(claim, files, pvs.get(volumeName)?.createdAt ?? '')) return undefined;
+  const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look for old data in the volume. If it has none, restore an earlier backup. If it was empty before, answer "accept"`;
   const look = `kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A -l velero.io/restore-name=${restoredBy}`;
   return { state: 'unseen', text, look };
 }

@@ -25,9 +25,12 @@ export async function volumesBefore(
       const { name, handle, claim, phase, createdAt, phaseSince } = pv;
       const wasUsed = phase === 'Bound' || (!isMadeAfter(createdAt, since) && isReleasedSince(pv, when));
       const times = { phase, ...definedOf({ createdAt, phaseSince }) };
-      const member = definedOf({ member: claim && members?.get(`${claim.namespace}/${claim.name}`) });
+      const more = definedOf({
+        member: claim && members?.get(`${claim.namespace}/${claim.name}`),
+        goneUid: phase === 'Released' ? claim?.uid : undefined,
+      });
       return claim && wasUsed
-        ? [{ name, handle, namespace: claim.namespace, claim: claim.name, policy: pv.policy, times, ...member }]
+        ? [{ name, handle, namespace: claim.namespace, claim: claim.name, policy: pv.policy, times, ...more }]
         : [];
     });
     return found.flat();

@@ -72,3 +72,30 @@ it.each([
   );
   expect(wrongIn(found).join().includes('is being deleted')).toBe(doubts);
 });
+
+const parent = (name: string, id: string) =>
+  make(`kustomize.toolkit.fluxcd.io/v1 Kustomization flux/${name}`, {
+    spec: { prune: true },
+    status: { inventory: { entries: [{ id }] } },
+  });
+const root = make('argoproj.io/v1alpha1 Application argocd/root', {
+  status: { resources: [{ kind: 'Application', namespace: 'argocd', name: 'shop' }] },
+});
+const KUSTOMIZATION = 'kustomize.toolkit.fluxcd.io_Kustomization';
+
+it.each<[string, KubeObject[], number]>([
+  ['the parent of a Kustomization', [leaving(parent('apps', `flux_app_${KUSTOMIZATION}`)), kustomization({})], 1],
+  [
+    'the one above that',
+    [
+      leaving(parent('all', `flux_apps_${KUSTOMIZATION}`)),
+      parent('apps', `flux_app_${KUSTOMIZATION}`),
+      kustomization({}),
+    ],
+    1,
+  ],
+  ['the parent of another one', [leaving(parent('apps', `flux_blog_${KUSTOMIZATION}`)), kustomization({})], 0],
+  ['an app of apps', [leaving(root, 'resources-finalizer.argocd.argoproj.io'), application({})], 1],
+])('%s is being deleted', async (_, objects, count) => {
+  expect(await deployerFindings(['shop'], stillWorld({ objects }).kube('cluster'))).toHaveLength(count);
+});

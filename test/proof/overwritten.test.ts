@@ -23,3 +23,14 @@ it.each([
   const told = [expect.stringContaining('files of 2026-03-01T00:00Z into the old volume of claim shop/data-db-0')];
   expect(wrongIn(await look({ ...WELL, objects }))).toEqual(isTold ? told : []);
 });
+
+it.each([
+  ['pv-0', 1],
+  ['pv-set-aside', 0],
+])('files were restored into an earlier claim of that name, on %s', async (name, count) => {
+  const labels = { 'velero.io/restore-name': 'by-hand', 'velero.io/pvc-uid': 'gone' };
+  const part = make('velero.io/v1 PodVolumeRestore velero/part', { labels, status: { phase: 'InProgress' } });
+  const before = [{ name, handle: 'vol-0', namespace: 'shop', claim: 'data-db-0', goneUid: 'gone' }];
+  const found = await look({ ...WELL, objects: [...(WELL.objects ?? []), part] }, [], { before });
+  expect(wrongIn(found).filter((one) => one.includes('into the old volume'))).toHaveLength(count);
+});

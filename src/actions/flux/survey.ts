@@ -152,7 +152,10 @@ export type ControllerState = 'runs' | 'stopped' | 'missing';
 export async function controllerStates(kube: KubeReader): Promise<(readonly [kind: string, ControllerState])[]> {
   const found = await kube.facts('apps/v1', 'Deployment', {}, ({ metadata: { name }, ...rest }) => ({
     name,
-    isStopped: numberAt(rest, 'spec', 'replicas') === 0 && (numberAt(rest, 'status', 'replicas') ?? 0) === 0,
+    // only Kubernetes from 1.33 on may count the pods that are ending
+    isStopped:
+      numberAt(rest, 'spec', 'replicas') === 0 &&
+      !['replicas', 'terminatingReplicas'].some((field) => numberAt(rest, 'status', field)),
   }));
   return Object.entries(CONTROLLERS).map(([kind, controller]) => {
     // a shard has the name of its controller, and a suffix

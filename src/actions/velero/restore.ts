@@ -1,6 +1,5 @@
 import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { textAt } from '../../inventory/fields.ts';
-import { copiedFiles, type CopiedFiles } from '../../inventory/file-backups.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { straysIn, withOwners } from '../../inventory/strays.ts';
@@ -16,6 +15,7 @@ import { claimsIn } from './no-copy-seen.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
 import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
 import { emptyFilesDoubts } from './empty-files.ts';
+import { filesIn, type FilesSeen } from './copied-files.ts';
 import { withoutPods } from './without-pods.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
@@ -58,7 +58,7 @@ const LOOKED_AT = [
 interface Seen {
   readonly backups: readonly BackupFacts[];
   /** Only where data is to be restored. */
-  readonly copied?: Record<'files' | 'ofPods', CopiedFiles> & { disks: CopiedDisks; left: SnapshotsLeft };
+  readonly copied?: FilesSeen & { disks: CopiedDisks; left: SnapshotsLeft };
   readonly locations: readonly LocationFacts[];
   readonly schedules: readonly ScheduleHome[];
   readonly restore?: KubeObject;
@@ -156,8 +156,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const owned = brings ? await snapshotsOfAnyCluster(given.namespace, volumes, world, situation) : [];
   const copied = brings && {
     disks: await copiedDisks(given.namespace, backups, world, owned),
-    files: await copiedFiles(given.namespace, kube, { withBytes: true }),
-    ofPods: bringsPods(given) ? new Map() : await copiedFiles(given.namespace, kube, { only: 'PodVolumeBackup' }),
+    ...(await filesIn(given.namespace, bringsPods(given), kube)),
     left: snapshotsLeft(taken),
   };
   const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
@@ -375,7 +374,7 @@ function refusalOf(given: Input, seen: Seen, chosen: Chosen, situation: Situatio
   const doubts = doubtsBeside(backup, seen.better, isSelected);
   const earlier = backup ? all.filter((one) => !survivors.includes(one)).map((one) => givenUpDoubt(one, backup)) : [];
   const harms = backup ? overwritesOf(given, backup, seen.exposed, inBackup) : [];
-  const empty = backup && seen.copied ? emptyFilesDoubts(backup, seen.copied) : [];
+  const empty = backup && seen.copied ? emptyFilesDoubts(backup, seen.backups, seen.copied) : [];
   const open = [...harms, ...earlier, ...empty, ...doubts, ...guards].filter(
     ({ guard }) => !isOverridden(guard, situation),
   );

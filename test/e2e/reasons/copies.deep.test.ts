@@ -93,15 +93,28 @@ tryEach([
     name: 'another snapshot has newer data',
     says: /has newer data of this claim/,
     async before(blog) {
-      await onlySnapshot(blog, 'weekly');
+      await blog.makeDisk('gone', FILES);
+      await blog.makeSnapshot('weekly', 'gone', FILES.tags);
       await nextSecond();
-      await nightly(blog);
+      await blog.makeSnapshot('nightly', 'gone', FILES.tags);
+      await blog.deleteDisk('gone');
     },
     cause: (blog) => restore(blog, 'weekly'),
     async mend(blog) {
       await dropFiles(blog, 'weekly-copy');
       await restoreNightly(blog);
     },
+  },
+  {
+    name: 'a snapshot is of a disk that had just replaced another one',
+    says: /which may have begun empty/,
+    async before(blog) {
+      await onlySnapshot(blog, 'weekly');
+      await nextSecond();
+      await nightly(blog);
+    },
+    cause: restoreNightly,
+    mend: 'choose',
   },
   {
     name: 'a later snapshot is of another volume of the claim',
