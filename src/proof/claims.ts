@@ -132,8 +132,9 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
   if (picked) return picked;
   const found = at.disks && id !== undefined ? byDisk(claim, pv, at.disks.get(id), at) : byAge(claim, pv, at);
   const other = found.text === OLD ? (besideAnother(claim, pv, at) ?? onOtherNode(claim, pv, at)) : undefined;
-  if (other || ![OLD, RESTORED].includes(found.text)) return other ?? found;
+  if (other || found.state !== 'ok') return other ?? found;
   const disk = at.disks?.get(id ?? '');
+  if (![OLD, RESTORED].includes(found.text)) return withoutNode(claim, pv, disk, at) ?? found;
   const later = found.text === OLD ? (besideLater(claim, pv, at) ?? afterEarlierVolume(claim, pv, at)) : undefined;
   return (
     ofAnotherLife(claim, pv, at) ??
@@ -148,8 +149,11 @@ function findingOf(claim: ClaimFacts, at: Indexed): Finding {
 function withoutNode(claim: ClaimFacts, pv: PvFacts, disk: CloudVolume | undefined, at: Indexed): Finding | undefined {
   const unfit = at.mounted.has(claim.name) ? undefined : unfitText(pv, at.nodes, disk?.zone);
   if (unfit === undefined) return undefined;
-  const text = `No pod can use claim ${claim.namespace}/${claim.name} now: ${unfit}. If an autoscaler makes such a node when a pod needs it, answer "accept"`;
-  return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
+  const text = `No pod can use claim ${claim.namespace}/${claim.name} now: ${unfit}`;
+  const look = `kubectl get pv ${pv.name} -o yaml`;
+  // a new node does not have the folders of an old one
+  if (isOfNode(pv.driver)) return { state: 'bad', text, look };
+  return { state: 'unseen', text: `${text}. That is fine only if an autoscaler makes such a node for its pod`, look };
 }
 
 /** An old volume is not the claim's own only because the two are bound now. */

@@ -29,41 +29,56 @@ export async function deployerFindings(namespaces: readonly string[], kube: Kube
     return listed ?? [];
   });
   const all = (await Promise.all(found)).flat();
-  const own = new Set(all.filter(({ places }) => places.some((place) => namespaces.includes(place))));
-  const findings = [...own].flatMap((one) => findingsAmong(one.odd));
-  // a Set also gives what is added while it is read
-  for (const child of own)
-    for (const parent of all.filter((one) => !own.has(one) && one.children.includes(child.key))) {
-      own.add(parent);
-      findings.push(...parent.odd.filter(isCascadePending).map(leavingFinding));
-    }
-  return [...findings, ...unlisted.toSorted((a, b) => a.text.localeCompare(b.text))];
+  const own = all.filter(({ places }) => places.some((place) => namespaces.includes(place)));
+  const above = parentsAbove(own, all).flatMap(({ suspect }) => (suspect && isCascadePending(suspect) ? suspect : []));
+  return [
+    ...findingsAmong(own.flatMap(({ suspect }) => suspect ?? [])),
+    ...above.map(leavingFinding),
+    ...unlisted.toSorted((a, b) => a.text.localeCompare(b.text)),
+  ];
 }
 
 interface Deployer {
-  /** `Kind namespace/name`, as are the deployers that it lists. */
-  readonly key: string;
+  /** `Kind namespace/name`, of itself and of its ApplicationSet: a parent lists one of them. */
+  readonly keys: readonly string[];
+  /** The deployers and ApplicationSets that it lists, in the same form. */
   readonly children: readonly string[];
   readonly places: readonly string[];
-  /** Itself, if it is being deleted or was started again. */
-  readonly odd: readonly KubeObject[];
+  /** If it is deleted, it deletes what it has deployed. */
+  readonly cascades: boolean;
+  /** The object, if it is being deleted or was started again. */
+  readonly suspect?: KubeObject;
 }
 
+/** Those whose deletion reaches what `own` have deployed, through any number of deployers. */
+function parentsAbove(own: readonly Deployer[], all: readonly Deployer[]): Deployer[] {
+  const reached = new Set(own);
+  // a Set also gives what is added while it is read
+  for (const { keys, cascades } of reached)
+    for (const parent of cascades ? all : [])
+      if (keys.some((key) => parent.children.includes(key))) reached.add(parent);
+  return [...reached].slice(own.length);
+}
+
+const MAKERS = /^(?:Application|ApplicationSet|Kustomization|HelmRelease) /;
+
 function deployerOf(object: KubeObject): Deployer {
+  const { kind, metadata } = object;
   const ofArgocd = deploysElsewhere(object) ? [] : listAt(object, 'status', 'resources');
   // an entry of Flux is `namespace_name_group_kind`
   const ofFlux = listAt(object, 'status', 'inventory', 'entries').map((one) => {
-    const [namespace, name, , kind] = textAt(one, 'id')?.split('_') ?? [];
-    return { namespace, name, kind };
+    const [namespace, name, , listed] = textAt(one, 'id')?.split('_') ?? [];
+    return { namespace, name, kind: listed };
   });
   const keyOf = (one: unknown): string => `${textAt(one, 'kind')} ${textAt(one, 'namespace')}/${textAt(one, 'name')}`;
+  const sets = (metadata.ownerReferences ?? []).filter((one) => one.kind === 'ApplicationSet');
+  const deleted = { ...object, metadata: { ...metadata, deletionTimestamp: '' } };
   return {
-    key: keyOf({ ...object.metadata, kind: object.kind }),
-    children: [...ofArgocd, ...ofFlux]
-      .filter((one) => DEPLOYERS.some(({ kind }) => kind === textAt(one, 'kind')))
-      .map(keyOf),
+    keys: [{ kind, name: metadata.name }, ...sets].map((one) => keyOf({ ...one, namespace: metadata.namespace })),
+    children: [...ofArgocd, ...ofFlux].map(keyOf).filter((key) => MAKERS.test(key)),
     places: placesOf(object),
-    odd: isCascadePending(object) || isRestarted(object) ? [object] : [],
+    cascades: isCascadePending(deleted),
+    ...((isCascadePending(object) || isRestarted(object)) && { suspect: object }),
   };
 }
 

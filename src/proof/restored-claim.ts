@@ -65,7 +65,7 @@ function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Fi
 function withoutBytes(claim: ClaimFacts, { files, pvs }: Indexed): Finding | undefined {
   const { namespace, name, restoredBy = '', volumeName = '' } = claim;
   if (!gotNoBytes(claim, files, pvs.get(volumeName)?.createdAt ?? '')) return undefined;
-  const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look for old data in the volume. If it has none, restore an earlier backup. If it was empty before, answer "accept"`;
+  const text = `Claim ${namespace}/${name} may be EMPTY: Velero reports no bytes for its files in restore ${restoredBy}. Look for old data in the volume. If it has none, restore an earlier backup. That is not needed if it was empty before the disaster`;
   const look = `kubectl get podvolumerestores.velero.io,datadownloads.velero.io -A -l velero.io/restore-name=${restoredBy}`;
   return { state: 'unseen', text, look };
 }

@@ -73,29 +73,33 @@ it.each([
   expect(wrongIn(found).join().includes('is being deleted')).toBe(doubts);
 });
 
-const parent = (name: string, id: string) =>
+const FLUX = 'finalizers.fluxcd.io';
+const ARGO = 'resources-finalizer.argocd.argoproj.io';
+const withMeta = (one: KubeObject, more: object): KubeObject => ({ ...one, metadata: { ...one.metadata, ...more } });
+const parent = (name: string, child: string) =>
   make(`kustomize.toolkit.fluxcd.io/v1 Kustomization flux/${name}`, {
+    finalizers: [FLUX],
     spec: { prune: true },
-    status: { inventory: { entries: [{ id }] } },
+    status: { inventory: { entries: [{ id: `flux_${child}_kustomize.toolkit.fluxcd.io_Kustomization` }] } },
   });
-const root = make('argoproj.io/v1alpha1 Application argocd/root', {
-  status: { resources: [{ kind: 'Application', namespace: 'argocd', name: 'shop' }] },
-});
-const KUSTOMIZATION = 'kustomize.toolkit.fluxcd.io_Kustomization';
+const app = (spec: JsonObject = { prune: true }) => withMeta(kustomization(spec), { finalizers: [FLUX] });
+const root = (kind: string, name: string) =>
+  leaving(
+    make('argoproj.io/v1alpha1 Application argocd/root', {
+      status: { resources: [{ kind, namespace: 'argocd', name }] },
+    }),
+    ARGO,
+  );
+const ofSet = { finalizers: [ARGO], ownerReferences: [{ kind: 'ApplicationSet', name: 'apps' }] };
 
 it.each<[string, KubeObject[], number]>([
-  ['the parent of a Kustomization', [leaving(parent('apps', `flux_app_${KUSTOMIZATION}`)), kustomization({})], 1],
-  [
-    'the one above that',
-    [
-      leaving(parent('all', `flux_apps_${KUSTOMIZATION}`)),
-      parent('apps', `flux_app_${KUSTOMIZATION}`),
-      kustomization({}),
-    ],
-    1,
-  ],
-  ['the parent of another one', [leaving(parent('apps', `flux_blog_${KUSTOMIZATION}`)), kustomization({})], 0],
-  ['an app of apps', [leaving(root, 'resources-finalizer.argocd.argoproj.io'), application({})], 1],
+  ['the parent of a Kustomization', [leaving(parent('apps', 'app')), app()], 1],
+  ['the parent of one that does not prune', [leaving(parent('apps', 'app')), app({})], 0],
+  ['the one above the parent', [leaving(parent('all', 'apps')), parent('apps', 'app'), app()], 1],
+  ['the parent of another one', [leaving(parent('apps', 'blog')), app()], 0],
+  ['an app of apps', [root('Application', 'shop'), withMeta(application({}), { finalizers: [ARGO] })], 1],
+  ['one whose child has no finalizer', [root('Application', 'shop'), application({})], 0],
+  ['who deploys the ApplicationSet', [root('ApplicationSet', 'apps'), withMeta(application({}), ofSet)], 1],
 ])('%s is being deleted', async (_, objects, count) => {
   expect(await deployerFindings(['shop'], stillWorld({ objects }).kube('cluster'))).toHaveLength(count);
 });

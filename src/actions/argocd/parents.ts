@@ -44,12 +44,13 @@ export function parentsOf(
     ),
   );
   const below = [object, ...known.filter((one) => sets.some((set) => set.name === one.metadata.name))];
+  const isSetUnread = sets.length > 0 && below.length === 1;
   // a hub may be registered under its own address, which looks like that of another cluster: then only a mark tells
   const here = listing.filter(
     (other) =>
       !deploysElsewhere(other.object) ||
       whose(statedDestinationOf(other.object)) !== 'other' ||
-      (sets.length > 0 && below.length === 1) ||
+      isSetUnread ||
       below.some((one) => hasMarkOf(other, one)),
   );
   // a mark says `team-a_shop` for an Application outside the namespace of Argo CD

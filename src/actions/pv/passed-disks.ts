@@ -99,5 +99,5 @@ function olderText(options: readonly Option[], { cloud }: Survey, { cluster }: S
 }
 
 function moreText(more: readonly CloudVolume[]): string {
-  return more.length === 0 ? '' : ` (and ${more.length} more like it; drctl volumes shows all)`;
+  return more.length === 0 ? '' : ` (and ${more.length} more like it)`;
 }

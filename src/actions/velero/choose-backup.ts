@@ -1,4 +1,4 @@
-import type { CopiedFiles } from '../../inventory/file-backups.ts';
+import type { CopiedFiles, FileCopy } from '../../inventory/file-backups.ts';
 import { isOfNeighbour } from '../../inventory/found-backups.ts';
 import { counted } from '../../model/counted.ts';
 import type { Guard } from '../../model/action.ts';
@@ -13,6 +13,7 @@ import { newerBackup, newestAfter } from './newer-backups.ts';
 import { noBackup } from './no-backup.ts';
 import { claimsIn, noCopySeen } from './no-copy-seen.ts';
 import { withOrigin } from './origin-advice.ts';
+import { shrunkFilesDoubts } from './shrunk-files.ts';
 import { missingSnapshotsText, snapshotsGone } from './snapshots-gone.ts';
 import { concerns, type BackupFacts, type LocationFacts, type ScheduleFacts } from './survey.ts';
 
@@ -29,6 +30,7 @@ export interface Wanted {
   readonly volumes?: 'never' | 'restore-data';
   readonly disks?: CopiedDisks;
   readonly files?: CopiedFiles;
+  readonly parts?: readonly FileCopy[];
   readonly left?: SnapshotsLeft;
   /** Names of the claims that must come back. */
   readonly claims?: readonly string[];
@@ -137,6 +139,7 @@ export function chooseBackup(all: readonly BackupFacts[], wanted: Wanted, now: n
       ...doubtsOf(backup, earlier[0], wanted, now),
       ...(gone.length > 0 ? gone : unseen),
       ...replacedIn(backup, earlier, wanted),
+      ...shrunkFilesDoubts(backup, earlier, wanted),
     ].map((one) => ({ ...one, next: one.next.map((line) => withOrigin(line, backup, all)) })),
     warning: mindOf(missingSnapshotsText(backup, wanted), newerText(backup, all.filter(hasData), wanted)).mind,
     evidence,

@@ -8,7 +8,7 @@ interface Copies {
   readonly files?: CopiedFiles;
 }
 
-interface Asked extends Copies {
+export interface Asked extends Copies {
   readonly namespace: string;
   readonly volumes?: 'never' | 'restore-data';
   readonly claims?: readonly string[];

@@ -15,7 +15,7 @@ import { claimsIn } from './no-copy-seen.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
 import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
 import { emptyFilesDoubts } from './empty-files.ts';
-import { filesIn, type FilesSeen } from './copied-files.ts';
+import { filesIn, type FilesSeen } from './files-seen.ts';
 import { withoutPods } from './without-pods.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
@@ -374,7 +374,7 @@ function refusalOf(given: Input, seen: Seen, chosen: Chosen, situation: Situatio
   const doubts = doubtsBeside(backup, seen.better, isSelected);
   const earlier = backup ? all.filter((one) => !survivors.includes(one)).map((one) => givenUpDoubt(one, backup)) : [];
   const harms = backup ? overwritesOf(given, backup, seen.exposed, inBackup) : [];
-  const empty = backup && seen.copied ? emptyFilesDoubts(backup, seen.backups, seen.copied) : [];
+  const empty = backup && seen.copied ? emptyFilesDoubts(backup, seen.copied) : [];
   const open = [...harms, ...earlier, ...empty, ...doubts, ...guards].filter(
     ({ guard }) => !isOverridden(guard, situation),
   );
