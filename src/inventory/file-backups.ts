@@ -1,3 +1,4 @@
+import { plainName } from '../model/quote.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { hasNoBytes, wasEmpty } from './copied-bytes.ts';
 import { numberAt, textAt } from './fields.ts';
@@ -89,6 +90,6 @@ function partOf(part: KubeObject, namespace: string, isEmpty: typeof wasEmpty): 
     bytes: numberAt(part, 'status', 'progress', 'totalBytes'),
   });
   return isWhole && place === namespace && claim !== undefined
-    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim, isEmpty: isEmpty(part), ...known }]
+    ? [{ backup: labels['velero.io/backup-name'] ?? '', claim: plainName(claim), isEmpty: isEmpty(part), ...known }]
     : [];
 }

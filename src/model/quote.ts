@@ -20,9 +20,11 @@ export function commandLine([program = '', ...words]: readonly string[]): string
 }
 
 /**
- * A name from a field that anybody may fill with any text. Names go into commands that people paste, so each sign that a shell acts on becomes `_`.
- * No volume, claim or workload has such a name, so the result names none either.
+ * A name from a field that anybody may fill with any text. Names go into commands that people paste. So `_` replaces each sign that would
+ * start another command or word, make the name a flag, or make several names of it, as `{a,b}` does.
+ * No volume, claim or workload has such a name, so the result names none either. Wildcards stay: Argo CD uses them in its patterns.
  */
 export function plainName(text: string): string {
-  return text.replaceAll(/[\s\p{Cc};&|$`<>()'"\\!]/gu, '_');
+  const word = text.replaceAll(/^-|[\s\p{Cc};&|$`<>()'"\\!]/gu, '_');
+  return word.includes('{') ? word.replaceAll(/,|\.\./g, '_') : word;
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { snapshotsLine } from '../../src/actions/next.ts';
 import { claimFactsOf } from '../../src/inventory/claim.ts';
@@ -127,6 +128,14 @@ describe('a name that goes into commands', () => {
     const object = path.reduceRight<unknown>((value, key) => ({ [key]: value }), HOSTILE);
     expect(textAt(object, ...path)).toMatch(/^[\w-]+$/);
   });
+
+  it.each(['--all', '-A', 'data-{0,1}', 'data-{0..9}'])(
+    'is no flag, and one name for a real shell: %s',
+    (claimName) => {
+      const name = textAt({ claimName }, 'claimName') ?? '';
+      expect(execFileSync('bash', ['-c', `printf '%s\\n' ${name}`], { encoding: 'utf8' })).toMatch(/^[^-\n][^\n]*\n$/);
+    },
+  );
 
   it('is so for the owner of a pod too', () => {
     const ownerReferences = [{ apiVersion: 'v1', kind: HOSTILE, name: HOSTILE, uid: 'u', controller: true }];
