@@ -136,7 +136,7 @@ export async function firstSources(
 }
 
 /**
- * A snapshot of the disk that a claim had before the one which `source` is of. If the disaster took that disk, the later one began empty.
+ * `source` is a snapshot of one disk of a claim. This finds a snapshot of the disk before that one. If the disaster deleted the earlier disk, the later one began empty.
  * Only the week before counts. `snapshots` are those of the claim.
  */
 export function ofDiskBefore({ taken, disk }: Source, snapshots: readonly CloudSnapshot[]): CloudSnapshot | undefined {

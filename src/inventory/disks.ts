@@ -217,11 +217,11 @@ export function isThere({ state }: CloudVolume): boolean {
 /** EC2 volumes by id and by the claim that they were made for, and whose each is. `pvs` are all of the cluster. */
 export async function disksIn(cloud: CloudReader, pvs: readonly PvFacts[], scope: DiskScope): Promise<Disk[]> {
   const there = new Set(pvs.map(({ name }) => name));
-  const bereft = scope.asked.filter(({ volumeName }) => volumeName !== undefined && !there.has(volumeName));
-  const volumes = await withDisksOf(bereft, await volumesIn(cloud, scope), cloud, scope);
+  const withoutVolume = scope.asked.filter(({ volumeName }) => volumeName !== undefined && !there.has(volumeName));
+  const volumes = await withDisksOf(withoutVolume, await volumesIn(cloud, scope), cloud, scope);
   const own = await clusterNames(cloud, volumes, pvs, scope.endpoint === 'cluster' ? scope.cluster : undefined);
   const standing = new Map(pvs.map((pv) => [ec2VolumeIdOf(pv.handle), pv]));
-  const asked = new Set(bereft.map(({ volumeName }) => volumeName));
+  const asked = new Set(withoutVolume.map(({ volumeName }) => volumeName));
   return volumes.map((volume) => {
     const pv = standing.get(volume.id);
     // the name of a PersistentVolume that was made for a claim holds the claim's uid: no other cluster has one like it
@@ -235,12 +235,12 @@ export async function disksIn(cloud: CloudReader, pvs: readonly PvFacts[], scope
  * Such a disk comes back as if it had the tags of that claim.
  */
 async function withDisksOf(
-  bereft: readonly Asking[],
+  withoutVolume: readonly Asking[],
   found: CloudVolume[],
   cloud: CloudReader,
   scope: DiskScope,
 ): Promise<CloudVolume[]> {
-  const lost = bereft.filter(({ phase, name }) => phase === 'Lost' && (scope.claims?.includes(name) ?? true));
+  const lost = withoutVolume.filter(({ phase, name }) => phase === 'Lost' && (scope.claims?.includes(name) ?? true));
   const claims = new Map(lost.map((one) => [one.volumeName ?? '', one]));
   for (const { madeFor } of found) if (madeFor.name !== undefined) claims.delete(madeFor.pv ?? '');
   if (claims.size === 0 || !tagFilterOf(scope)) return found;

@@ -4,7 +4,7 @@ export interface VolumeBefore {
   readonly handle: string | undefined;
   readonly namespace: string;
   readonly claim: string;
-  /** Of a claim that was deleted by then. A restore of files names a claim by that. */
+  /** The uid of its claim, if that was already deleted. A file restore of Velero names a claim by its uid. */
   readonly goneUid?: string;
   /** Its reclaim policy. Journals of earlier versions lack it. */
   readonly policy?: string;

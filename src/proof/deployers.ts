@@ -16,8 +16,8 @@ const DEPLOYERS = [{ kind: 'Application', versions: ['argoproj.io/v1alpha1'] }, 
 
 /**
  * Deployers of these namespaces that are being deleted, or that somebody has started after drctl stopped them. Nobody has asked what they delete, so what
- * looks recovered now may be gone a minute later. A deletion
- * counts from any deployer above them too. Only those on the target's own cluster are looked at.
+ * looks recovered now may be gone a minute later.
+ * The deletion of a deployer above them counts too. Only those on the target's own cluster are looked at.
  */
 export async function deployerFindings(namespaces: readonly string[], kube: KubeReader): Promise<Finding[]> {
   const unlisted: Finding[] = [];

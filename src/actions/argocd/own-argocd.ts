@@ -95,7 +95,7 @@ function stillActing(acting: readonly string[]): typeof UNLISTED {
   };
 }
 
-/** A step without `at: argocd` on a target that names a hub. It leaves the Argo CD alone that deploys here, so it is not done without a word. */
+/** A step without `at: argocd` on a target that names a hub. It does not stop the Argo CD of the hub, so it blocks or warns. */
 function withoutHub(planned: Planned, isInstalled: boolean, situation: Situation): Planned {
   const guard: Guard = {
     name: 'hub',

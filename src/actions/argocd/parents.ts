@@ -20,7 +20,7 @@ export interface Surroundings {
 
 /**
  * Who says that it is theirs: by what the parent lists, and by the mark on the child, either way of tracking. Who deploys its ApplicationSet counts too:
- * if that prunes the set, the Application goes with it. What an Application lists on another cluster only has the same name.
+ * if that prunes the set, the Application goes with it. An object of the same name on another cluster does not count.
  */
 export function parentsOf(
   { object, name }: Named,

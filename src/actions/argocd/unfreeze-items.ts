@@ -107,7 +107,7 @@ function applicationItem(
   if (isControllerStopped)
     return wait('waits for the application controller of Argo CD to run: it must compare first', changes);
   if (!isAsked) return { key, changes, ready: 1, because: 'Argo CD compares with Git again first' };
-  // whoever has taken the request off an Application that is skipped, it was not Argo CD
+  // Argo CD does not compare a skipped Application. If the request is gone, somebody else has removed it
   if (one.refreshing || one.skipped) {
     const skipped = one.skipped ? `, which ${SKIP_RECONCILE} on it forbids: take that annotation off` : '';
     return wait(`waits for Argo CD to have compared${skipped}`);

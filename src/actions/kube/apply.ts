@@ -99,7 +99,7 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
   };
 }
 
-/** An earlier step may bring back the namespace that the run is about. Hardly any makes another one. */
+/** An earlier step may bring back the namespace that the run is about. Earlier steps seldom make a second namespace. */
 function otherHomeless({ namespaces, described }: ApplySeen, { about }: Situation): string | undefined {
   const missing = Object.entries(namespaces).flatMap(([name, { exists }]) => (exists ? [] : name));
   return about === undefined ? undefined : missing.find((name) => name !== about && !described.includes(name));

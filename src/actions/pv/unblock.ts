@@ -256,7 +256,7 @@ function nodeLines(match: Match): string[] {
     return [
       'see the labels of the nodes: kubectl get nodes --show-labels',
       `start a node in ${own.cloud.zone} that has what ${own.pv.name} asks for`,
-      ...remakeLines(match, 'if no node is to have that', 'nodeAffinity'),
+      ...remakeLines(match, 'if no node should have these labels', 'nodeAffinity'),
     ];
   if (own.cloud)
     return [

@@ -158,7 +158,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
 function waitForStart({ namespace, statefulSet, members }: Input, size: number): Planned {
   const key = `StatefulSet ${namespace}/${statefulSet}`;
   const because = `${key} has 0 replicas. Once each member has its own volume, start them: kubectl -n ${namespace} scale statefulset/${statefulSet} --replicas=${members}`;
-  const mind = `somebody has stopped ${key}. Unless an earlier step starts it, the run waits for you to do that`;
+  const mind = `${key} has 0 replicas, and drctl has not stopped it. If no earlier step starts it, the run waits until you start it`;
   return {
     effect: 'changes',
     items: [waitFor(key, because)],

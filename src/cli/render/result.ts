@@ -198,7 +198,7 @@ function nextLines(result: RunResult, width: number): string[] {
   const next: [string, string][] = [];
   if (outcome === 'unknown' && lost)
     next.push([
-      'See that it has ended, and what came of it. Then say so:',
+      'Check that it has ended, and check its result. Then report the result:',
       `drctl set-result ${name} ${quoted(lost.begun.id)} --as 'done|redo|skip|accepted' --because REASON`,
     ]);
   const open = inOrder(state.openQuestions);

@@ -139,7 +139,7 @@ export class Asker {
 
   /** Only the scenario of a sandbox answers a doubt. Somebody who rehearses must still see it. */
   #tellOfDoubt(question: Question): void {
-    const because = `the scenario answers this, where a person would have to: ${question.text}`;
+    const because = `outside the sandbox, a person must answer this question. Here the scenario answers it: ${question.text}`;
     this.#with.host.tell({ code: 'warning', level: 'warning', ...stepOf(question), data: { because } });
   }
 

@@ -47,14 +47,12 @@ async function settleUnknown(instance: Instance, lost: ChangeState, context: Run
   const what = labelOf(begun.change.object);
   // a command outlives a process that is killed
   const mayGoOn =
-    begun.change.risk === 'opaque'
-      ? ' It may STILL BE RUNNING: make sure that it has ended before you have it done again.'
-      : '';
+    begun.change.risk === 'opaque' ? ' It may STILL BE RUNNING. Do not repeat it before it has ended.' : '';
   const answer = await context.asker.ask({
     kind: 'settle',
     step: instance.id,
     about: { change: begun.id, digest: begun.digest },
-    text: `${what}: ${lostText(lost)}.${mayGoOn} Look at it yourself: what is so?`,
+    text: `${what}: ${lostText(lost)}.${mayGoOn} Check it yourself. Was it done?`,
     choices: [
       { value: 'done', label: 'it was done', reason: true },
       { value: 'redo', label: 'it was not done: do it again', reason: true },
