@@ -38,6 +38,11 @@ describe('the verdict on a case', () => {
     expect(() => verdictOf({ real: outcome(1, wrong), sandbox: outcome(1), listed: undefined })).toThrow(wrong);
   });
 
+  it('is the failure of the case where the sandbox failed before it had answered all requests', () => {
+    const sandbox = { ...outcome(1, wrong), observations: [] };
+    expect(() => verdictOf({ real: outcome(1), sandbox, listed: undefined })).toThrow(wrong);
+  });
+
   it('takes a listed difference where it is said to be, and nowhere else', () => {
     const compared = verdictOf({ real: outcome(1), sandbox: outcome(2), listed: listed('compared') });
     expect(compared.sandbox).toEqual(compared.real);

@@ -22,7 +22,8 @@ export function verdictOf({ real, sandbox, listed }: Compared): Sides {
   if (real.failure) throw real.failure;
   const difference = findDifference(real, sandbox);
   if (!listed) {
-    if (!difference && sandbox.failure) throw sandbox.failure;
+    // A case that failed has not sent its later requests. That they are missing would hide why it failed.
+    if (sandbox.failure && difference?.sandbox === undefined) throw sandbox.failure;
     return difference ?? { real: 'equal', sandbox: 'equal' };
   }
   if (!difference && !sandbox.failure) throw new Error('Nothing differs any more: take it off the differences.');

@@ -86,7 +86,7 @@ export class Cloud {
     return Reservations?.[0]?.Instances?.[0]?.InstanceId ?? '';
   }
 
-  async attach(VolumeId: string, Device = device(VolumeId)): Promise<string> {
+  async attach(VolumeId: string, Device = freeDevice()): Promise<string> {
     const InstanceId = await this.instance();
     await this.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId, Device }));
     this.api.afterwards(async () => {
@@ -141,13 +141,13 @@ export class Cloud {
   }
 }
 
-/** One that no other case has taken on the same instance. */
-export function device(volumeId: string): string {
-  const [one = 'a', two = 'a'] = volumeId
-    .slice(-2)
-    .split('')
-    .map((digit) => String.fromCodePoint(98 + Number.parseInt(digit, 16)));
-  return `/dev/xvd${one}${two}`;
+let devicesGiven = 0;
+
+/** A device name that no other case has. Cases run side by side on one instance, which takes each name once. */
+export function freeDevice(): string {
+  const letters = 'bcdefghijklmnopqrstuvwxy';
+  const number = devicesGiven++;
+  return `/dev/xvd${letters[Math.floor(number / letters.length) % letters.length]}${letters[number % letters.length]}`;
 }
 
 /** The call is refused with this code and HTTP status, on both. */

@@ -14,7 +14,7 @@ import {
 import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
 import { expect } from 'vitest';
 import type { ContractCase } from '../case.ts';
-import { Cloud, device, keysOf, otherZone, zone } from './ec2-scene.ts';
+import { Cloud, freeDevice, keysOf, otherZone, zone } from './ec2-scene.ts';
 
 const tagged = (name: string): { Key: string; Value: string } => ({ Key: 'Name', Value: name });
 
@@ -62,9 +62,10 @@ export const cloudWork: readonly ContractCase[] = [
     async requests(api) {
       const cloud = new Cloud(api);
       const { VolumeId = '' } = await cloud.volume();
-      const InstanceId = await cloud.attach(VolumeId);
+      const Device = freeDevice();
+      const InstanceId = await cloud.attach(VolumeId, Device);
       const { Attachments } = await cloud.isIn('in-use', VolumeId);
-      const attachment = { InstanceId, VolumeId, Device: device(VolumeId) };
+      const attachment = { InstanceId, VolumeId, Device };
       expect(Attachments).toMatchObject([attachment]);
       await cloud.ec2.send(new DetachVolumeCommand({ VolumeId, InstanceId }));
       const free = await cloud.isIn('available', VolumeId);
