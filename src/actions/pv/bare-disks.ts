@@ -81,7 +81,7 @@ export interface Indexed extends Sources {
 }
 
 /** For `barestOf`: ten thousand claims do not each go through all dumps. */
-export function indexed(sources: Sources): Indexed {
+export function indexed<Given extends Sources>(sources: Given): Given & Indexed {
   const keyed = sources.dumped.flatMap((dump) => {
     const pv = pvFactsOf(dump);
     const claim = pv.claim ? [`${pv.claim.namespace}/${pv.claim.name}`] : [];
@@ -91,7 +91,7 @@ export function indexed(sources: Sources): Indexed {
   return {
     ...sources,
     disks: new Map(sources.survey.cloud?.volumes.map((disk) => [disk.id, disk])),
-    dumpsFor: ({ namespace, name, wasOn = '', chosen = '' }) => {
+    dumpsFor: ({ namespace, name, wasOn = '', chosen = '' }: ExpectedClaim) => {
       const found = [`${namespace}/${name}`, wasOn, chosen].flatMap((key) => byKey.get(key) ?? []);
       return [...new Set(found.map(({ dump }) => dump))];
     },

@@ -16,7 +16,7 @@ interface Option {
 /** Stops where a claim is to get one disk, and another one that the step would pass by may well have its last data. */
 export function askAboutPassedDisk(
   found: readonly Found[],
-  sources: Indexed,
+  sources: Indexed & { readonly beside: ReadonlyMap<string, CloudVolume> },
   { cluster }: Pick<Situation, 'cluster'>,
 ): Planned | undefined {
   const lost = cluster?.lost ?? [];
@@ -45,6 +45,13 @@ export function askAboutPassedDisk(
           `only if your cluster had taken ${dumped.id} over: ${lostFlags(lost, dumped)} --choose ${name}=${dumped.id}`,
           ifTaken,
         ],
+      };
+    const older = one.bare.dump ? undefined : sources.beside.get(taken);
+    if (older)
+      return {
+        effect: 'blocked',
+        because: `claim ${name} had two disks in an earlier recovery: ${older.id} of cluster ${older.clusters.join(' and ')}, and the newer ${taken}. If it went back to ${older.id}, that one has the data`,
+        next: [`if it went back: ${lostFlags(lost, older)} --choose ${name}=${older.id}`, ifTaken],
       };
   }
   return undefined;

@@ -4,7 +4,7 @@ import { claimsIn } from '../../../src/actions/pv/expected-claims.ts';
 import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { Planned, Situation } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
-import { ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
+import { ec2Snapshot, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import type { Ec2Volume } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
@@ -77,6 +77,24 @@ describe('a disk with the tag of an earlier cluster', () => {
     expect(blockedBecause(await rebuilt(world))).toContain('the manifests give claim shop/data-kafka-0 the disk vol-0');
     const snapshots = changesIn(await planIn(ebsSnapshot, INPUT, world, LOST));
     expect(snapshots.map(({ object }) => object.name).toSorted()).toEqual(['vol-0', 'vol-1']);
+  });
+
+  const takenBy = (...steps: readonly string[]) => ({
+    ...worldOf(both),
+    snapshots: steps.map((step, at) => ec2Snapshot(`snap-${at}`, `vol-${at}`, { tags: { 'drctl/step': step } })),
+  });
+
+  it('is asked about where an earlier recovery had both disks of the claim, until a person chooses', async () => {
+    const world = takenBy('second/snapshot', 'second/snapshot');
+    expect(await rebuilt(world)).toMatchObject({
+      because: expect.stringContaining('had two disks in an earlier recovery: vol-0 of cluster prod-0'),
+      next: [expect.stringContaining(`--lost-cluster prod-0 --choose shop/${CLAIM}=vol-0`), expect.anything()],
+    });
+    expect((await rebuilt(world, { choices: { [`shop/${CLAIM}`]: 'vol-1' } })).effect).toBe('changes');
+  });
+
+  it('is not asked about where each cluster has taken snapshots of its own disk', async () => {
+    expect((await rebuilt(takenBy('staging/snapshot', 'prod/snapshot'))).effect).toBe('changes');
   });
 
   it('is named where it is older and unused, and not where a machine has it', async () => {
