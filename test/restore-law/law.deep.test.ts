@@ -30,6 +30,18 @@ const FOUND: readonly [string, Story, Outcome['end']][] = [
     'stopped rightly',
   ],
   [
+    'a colleague restores an older backup, and its claim is deleted again',
+    {
+      ...story(
+        1,
+        { ...GONE, what: 'a colleague restores the older backup' },
+        { ...GONE, what: 'claim is deleted under its pod' },
+      ),
+      hasSet: true,
+    },
+    'data is back',
+  ],
+  [
     'a claim has the label of one backup and the data of another',
     story(1, late('a colleague restores without volumes'), late('a colleague restores the older backup')),
     'stopped rightly',

@@ -72,7 +72,7 @@ export function refusalBeside(
       (phase !== 'Released' || isGivenUp(restoredFrom)),
   );
   const others = survivors.filter((one) => !copies.includes(one));
-  if (others.length > 0) return survived(others, evidence, when);
+  if (others.length > 0) return survived(others, evidence, when, otherBackupLines(others, backup?.name));
   const unused = copies.filter(({ phase }) => phase !== 'Bound');
   if (unused.length > 0) return leftOver(unused, evidence);
   const mixed = copies.filter(({ restoredFrom = '' }) => backup && !isLabelOf(backup.name, restoredFrom));
@@ -88,6 +88,16 @@ export function refusalBeside(
     ],
     evidence: [evidence],
   };
+}
+
+/** Where all that survives was restored from another backup, it may lack what `backup` has. */
+function otherBackupLines(survivors: readonly Survivor[], backup: string | undefined): string[] {
+  const isOfOther = ({ isCopy, phase, restoredFrom }: Survivor): boolean =>
+    isCopy && phase === 'Released' && restoredFrom !== undefined && !isLabelOf(backup ?? '', restoredFrom);
+  if (backup === undefined || !survivors.every(isOfOther)) return [];
+  return [
+    `that is a copy from backup ${survivors[0]?.restoredFrom ?? ''}. To take ${backup} instead, without what was written to the copy: --backup ${backup}`,
+  ];
 }
 
 /** Velero waits for such a PersistentVolume to go, by default for ten minutes (velero: pkg/restore, `shouldRestore`). */
@@ -159,8 +169,13 @@ export function withoutDisks(
   };
 }
 
-/** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. */
-export function survived(survivors: readonly Survivor[], evidence: Evidence, when: Told): Planned {
+/** An old volume is better than any backup: nothing that was written since is missing. A new one only stands in the way. `first`: advice that goes before the usual. */
+export function survived(
+  survivors: readonly Survivor[],
+  evidence: Evidence,
+  when: Told,
+  first: readonly string[] = [],
+): Planned {
   const { impactAt, backup } = when;
   const old = survivors.filter(({ phase, createdAt }) => phase !== 'Bound' || !isMadeAfter(createdAt, impactAt));
   const names = (old.length > 0 ? old : survivors).map(({ name, claim }) => `${name} of ${claim?.name ?? '?'}`);
@@ -170,6 +185,7 @@ export function survived(survivors: readonly Survivor[], evidence: Evidence, whe
       ? {
           because: `${which} survive${names.length === 1 ? 's' : ''}`,
           next: [
+            ...first,
             ...rebindLines(old, when),
             ...backToLines(backup, old),
             'for claims whose volume is gone: give this step a selector that takes only those',
