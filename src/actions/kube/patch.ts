@@ -1,18 +1,19 @@
 import { z } from 'zod';
 import { compile } from '../../expr/compile.ts';
 import { isMissingKey } from '../../expr/expression-error.ts';
-import { fieldOf } from '../../inventory/fields.ts';
+import type { Destination } from '../../inventory/argocd-destination.ts';
+import { fieldOf, numberAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { isJsonObject, type Json, type JsonObject, merged } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
-import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
+import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { partOf, sameForServer } from './compare.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, objectShape, refOf } from './object-ref.ts';
-import { askAboutOthers } from './shared-deployers.ts';
+import { askAboutOthers, askAboutStop, servedBy } from './shared-deployers.ts';
 import { showKindOf } from '../next.ts';
 import { refusalOfRelease } from './held-here.ts';
 
@@ -37,6 +38,8 @@ interface Seen {
   readonly isSame?: boolean;
   /** The API server says that it would not take the patch. */
   readonly refused?: string;
+  /** Where it is to stop a program of Argo CD: the destinations of the Applications. */
+  readonly served?: readonly Destination[];
 }
 
 /** Forbidden, and invalid. A webhook that knows no dry run answers 400, and may well let the patch through. */
@@ -58,24 +61,27 @@ export const kubePatch = defineAction<ReadWorld, Input, Seen>({
     }),
   observe: async (given, world, { endpoint }) => {
     const kube = world.kube(endpoint);
-    const target = kubeNameOf(given);
-    const live = await kube.get(target);
+    const live = await kube.get(kubeNameOf(given));
     if (!live) return {};
-    const isRefused = forbiddenIn(given) !== undefined || live.metadata.namespace !== given.namespace;
-    if (given.expect !== undefined || isApplied(live, given.patch) || isRefused) return { live };
-    const tried = await kube.dryRun({ verb: 'patch', target, type: 'merge', patch: given.patch });
-    if ('object' in tried) {
-      // a kind without the subresource, such as an Application, takes a patch of its status
-      const takesStatus = 'status' in given.patch && isApplied(tried.object['status'], given.patch['status']);
-      const hasStatus = !takesStatus || isApplied(live['status'], given.patch['status']);
-      return { live, written: tried.object, isSame: hasStatus && sameForServer(live, tried.object) };
-    }
-    return REFUSALS.has(tried.status) ? { live, refused: `(${tried.status}): ${tried.refused}` } : { live };
+    const stops = numberAt(given.patch, 'spec', 'replicas') === 0 && numberAt(live, 'spec', 'replicas') !== 0;
+    return { live, ...(await tryPatch(given, live, kube)), ...(stops && { served: await servedBy(live, kube) }) };
   },
   plan,
 });
 
-function plan(given: Input, { live, written, isSame, refused }: Seen, situation: Situation): Planned {
+/** What a dry run says. Nothing where none is needed, or none is answered. */
+async function tryPatch(given: Input, live: KubeObject, kube: KubeReader): Promise<Seen> {
+  const isRefused = forbiddenIn(given) !== undefined || live.metadata.namespace !== given.namespace;
+  if (given.expect !== undefined || isApplied(live, given.patch) || isRefused) return {};
+  const tried = await kube.dryRun({ verb: 'patch', target: kubeNameOf(given), type: 'merge', patch: given.patch });
+  if (!('object' in tried)) return REFUSALS.has(tried.status) ? { refused: `(${tried.status}): ${tried.refused}` } : {};
+  // a kind without the subresource, such as an Application, takes a patch of its status
+  const takesStatus = 'status' in given.patch && isApplied(tried.object['status'], given.patch['status']);
+  const hasStatus = !takesStatus || isApplied(live['status'], given.patch['status']);
+  return { written: tried.object, isSame: hasStatus && sameForServer(live, tried.object) };
+}
+
+function plan(given: Input, { live, written, isSame, refused, served = [] }: Seen, situation: Situation): Planned {
   const { endpoint } = situation;
   const label = labelOf(refOf(given, endpoint, undefined));
   const next = [showKindOf(given)];
@@ -104,7 +110,8 @@ function plan(given: Input, { live, written, isSame, refused }: Seen, situation:
   const held =
     heldElsewhere(live, patched, situation) ??
     refusalOfRelease(live, patched) ??
-    askAboutOthers(live, given.patch, situation);
+    askAboutOthers(live, given.patch, situation) ??
+    askAboutStop(live, served, situation);
   if (held) return held;
   const change = orRefusal(() =>
     patchObject({

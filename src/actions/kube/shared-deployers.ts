@@ -53,7 +53,10 @@ export function askAboutStop(
   const others = served.filter((to) => whose(to) !== 'own');
   const clusters = [...new Set(others.map(clusterLabelOf))].toSorted();
   if (others.length === 0) return undefined;
-  const because = `stop ${live.metadata.name}, a program of Argo CD? It also serves ${counted(others.length, 'Application')} of ${counted(clusters.length, 'other cluster')}`;
+  const whom = others.every((to) => whose(to) === 'other')
+    ? counted(clusters.length, 'other cluster')
+    : `${counted(clusters.length, 'cluster')} that drctl does not know as this one`;
+  const because = `stop ${live.metadata.name}, a program of Argo CD? It also serves ${counted(others.length, 'Application')} of ${whom}`;
   return asking(live, clusters, because, situation);
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Destination } from '../../inventory/argocd-destination.ts';
 import { setFactsOf } from '../../inventory/workloads.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
@@ -6,6 +7,7 @@ import { stopSet } from '../members.ts';
 import { appliedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
+import { askAboutStop, servedBy } from './shared-deployers.ts';
 
 const input = z.strictObject({
   namespace: z.string().min(1).describe('Where they live'),
@@ -15,7 +17,11 @@ const input = z.strictObject({
 type Input = z.infer<typeof input>;
 
 interface Seen {
-  readonly found: readonly { readonly name: string; readonly live?: KubeObject }[];
+  readonly found: readonly {
+    readonly name: string;
+    readonly live?: KubeObject;
+    readonly served?: readonly Destination[];
+  }[];
 }
 
 /**
@@ -40,14 +46,15 @@ export const kubeStop = defineAction<ReadWorld, Input, Seen>({
     const kube = world.kube(endpoint);
     const found = [...new Set(deployments)].map(async (name) => {
       const live = await kube.get({ apiVersion: 'apps/v1', kind: 'Deployment', namespace, name });
-      return { name, ...(live && { live }) };
+      return { name, ...(live && { live, served: await servedBy(live, kube) }) };
     });
     return { found: await Promise.all(found) };
   },
   plan,
 });
 
-function plan({ namespace }: Input, { found }: Seen, { endpoint }: Situation): Planned {
+function plan({ namespace }: Input, { found }: Seen, situation: Situation): Planned {
+  const { endpoint } = situation;
   const because = 'not until its turn; how many there were is noted on it';
   const items = found.flatMap(({ live }) => {
     const facts = live && live.metadata.deletionTimestamp === undefined ? setFactsOf(live) : undefined;
@@ -63,5 +70,10 @@ function plan({ namespace }: Input, { found }: Seen, { endpoint }: Situation): P
     }));
     return { effect: 'satisfied', because: `none of ${names} runs`, ...mindOf(appliedAgain(stopped)) };
   }
-  return { effect: 'changes', items, because: `${items.length} of ${found.length} Deployments run: ${names}` };
+  const [shared] = found.flatMap(({ name, live, served = [] }) =>
+    live && items.some(({ key }) => key === name) ? (askAboutStop(live, served, situation) ?? []) : [],
+  );
+  return (
+    shared ?? { effect: 'changes', items, because: `${items.length} of ${found.length} Deployments run: ${names}` }
+  );
 }

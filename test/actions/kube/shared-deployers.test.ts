@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { kubePatch } from '../../../src/actions/kube/patch.ts';
 import { kubeScale } from '../../../src/actions/kube/scale.ts';
+import { kubeStop } from '../../../src/actions/kube/stop.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { make } from '../../consequences/objects.ts';
 import { blockedBecause, planIn } from '../planning.ts';
@@ -39,4 +40,23 @@ it('kube/scale asks, with the count, before it stops an Argo CD that serves othe
     spec: { replicas: 1 },
   });
   expect((await planIn(kubeScale, { ...input, name: 'web' }, { objects: [web, HERE, WEST] })).effect).toBe('changes');
+});
+
+it('kube/patch and kube/stop ask too, and only where the last pod goes', async () => {
+  const name = 'argocd-repo-server';
+  const server = make(`apps/v1 Deployment argocd/${name}`, { spec: { replicas: 2 } });
+  const patch = (replicas: number) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    namespace: 'argocd',
+    name,
+    patch: { spec: { replicas } },
+    expect: 'false',
+  });
+  const stop = { namespace: 'argocd', deployments: [name] };
+  const [shared, alone] = [{ objects: [server, HERE, WEST] }, { objects: [server, HERE] }];
+  expect(blockedBecause(await planIn(kubePatch, patch(0), shared))).toContain('1 Application of 1 other cluster');
+  expect(blockedBecause(await planIn(kubeStop, stop, shared))).toContain('1 Application of 1 other cluster');
+  expect((await planIn(kubePatch, patch(1), shared)).effect).toBe('changes');
+  expect((await planIn(kubeStop, stop, alone)).effect).toBe('changes');
 });
