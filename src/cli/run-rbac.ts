@@ -8,7 +8,7 @@ import { environmentOf } from '../engine/planning/environment.ts';
 import { ifSeen } from '../inventory/unless-forbidden.ts';
 import { loadRunbook, parametersFor } from '../operations/load-runbook.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
-import { MANIFEST_FILE } from '../ports/read-world.ts';
+import { type KubeReader, MANIFEST_FILE } from '../ports/read-world.ts';
 import { createSilentHost } from './hosts/ndjson.ts';
 import { controllerKindsOn, findKinds } from './rbac-kinds.ts';
 import { missingRoles } from './rbac-missing.ts';
@@ -38,6 +38,7 @@ interface RbacFlags extends ParameterFlags {
 /** EC2 tells of concrete volumes only, so a plan asks it: `drctl plan` lists what is missing there. */
 async function missingOn(
   rolesFor: (user: string | undefined) => readonly Json[],
+  made: readonly string[],
   flags: RbacFlags,
   tools: Toolbox,
 ): Promise<Json[]> {
@@ -51,9 +52,27 @@ async function missingOn(
       );
     if (user === undefined)
       process.stderr.write('warning: drctl cannot tell who you are. Name the user with --user.\n');
-    return await missingRoles(rolesFor(user), world.kube('cluster'));
+    const missing = await missingRoles(rolesFor(user), world.kube('cluster'));
+    await warnOfGone(missing, made, world.kube('cluster'));
+    return missing;
   } finally {
     await close();
+  }
+}
+
+/** drctl prints no Namespace for these: a deployer may wait for it, and would then make empty claims. `made` are those that it does print. */
+async function warnOfGone(roles: readonly Json[], made: readonly string[], kube: KubeReader): Promise<void> {
+  const named = new Set(roles.flatMap((role) => textAt(role, 'metadata', 'namespace') ?? []));
+  for (const name of [...named].filter((one) => !made.includes(one))) {
+    const isGone = await ifSeen(
+      kube
+        .get({ apiVersion: 'v1', kind: 'Namespace', name })
+        .then((found) => !found || found.metadata.deletionTimestamp !== undefined),
+    );
+    if (isGone === true)
+      process.stderr.write(
+        `warning: namespace ${name} does not exist or is being deleted, so its Role cannot be applied. Ask an administrator to run this runbook, or to grant the rules of that Role in a ClusterRole.\n`,
+      );
   }
 }
 
@@ -95,7 +114,7 @@ export async function rbac(flags: RbacFlags): Promise<void> {
   const rolesFor = (user = 'operator') => rolesOf(needs, name, user);
   const roles = rolesFor(flags.user);
   if (flags.missing === true) {
-    const missing = await missingOn(rolesFor, flags, tools);
+    const missing = await missingOn(rolesFor, anew, flags, tools);
     const homes = namespaces.filter(({ metadata }) =>
       missing.some((role) => textAt(role, 'metadata', 'namespace') === metadata.name),
     );
