@@ -1,6 +1,7 @@
 import type { DrctlError } from '../model/errors.ts';
 import type { Change } from '../model/change.ts';
 import { groupOf, type Endpoint } from '../model/object-ref.ts';
+import type { OwnCluster } from '../model/target.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import { ListedObjects } from './listed-objects.ts';
 import { keyOf, type Thing } from './thing.ts';
@@ -27,6 +28,8 @@ export interface Looked {
   readonly now: number;
   /** Argo CD lives on a cluster of its own. */
   readonly apart?: boolean;
+  /** Absent: the target is not pinned, or there is none. */
+  readonly cluster?: OwnCluster | undefined;
   /** What the API server says that an applied manifest comes to: it also takes fields away that are no longer in it. */
   readonly applied?: ReadonlyMap<Change, KubeObject>;
 }
@@ -46,11 +49,19 @@ export class ClusterView {
   readonly closed: ReadonlySet<string>;
   readonly failed: ReadonlyMap<string, DrctlError>;
   readonly now: number;
+  readonly cluster: OwnCluster | undefined;
   readonly applied: ReadonlyMap<Change, KubeObject>;
   readonly #apart: boolean;
   readonly #unread: ReadonlySet<string>;
 
-  constructor({ things = [], now, apart = false, applied = new Map<Change, KubeObject>(), ...unseen }: Looked) {
+  constructor({
+    things = [],
+    now,
+    cluster,
+    apart = false,
+    applied = new Map<Change, KubeObject>(),
+    ...unseen
+  }: Looked) {
     for (const thing of things) this.put(thing);
     this.#pods = new Map(this.ofKind('', 'Pod').map((pod) => [pod.object.metadata.uid, pod]));
     this.hidden = unseen.hidden ?? [];
@@ -59,6 +70,7 @@ export class ClusterView {
     this.failed = unseen.failed ?? new Map();
     this.listed = unseen.listed ?? new ListedObjects();
     this.now = now;
+    this.cluster = cluster;
     this.applied = applied;
     this.#apart = apart;
   }
@@ -112,12 +124,13 @@ export class ClusterView {
 
   /** The same objects, for a trial that must leave no trace here. Both views share `listed`. */
   copy(): ClusterView {
-    const { now, applied, hidden, closed, failed, listed } = this;
+    const { now, cluster, applied, hidden, closed, failed, listed } = this;
     return new ClusterView({
       things: this.all(),
       apart: this.#apart,
       unread: this.#unread,
       now,
+      cluster,
       applied,
       hidden,
       closed,

@@ -105,7 +105,8 @@ export async function lookAround(
   if (mayBeSpoke && !(await world.kube('cluster').resource(ARGO, 'Application'))) unread.add('Application');
   const applied = await appliedOf(changes, world);
   const known = await withStrays(things, changes, world, cluster);
-  return new ClusterView({ now: targetTime(world), things: known, hidden, closed, unread, failed, apart, applied });
+  const now = targetTime(world);
+  return new ClusterView({ now, cluster, things: known, hidden, closed, unread, failed, apart, applied });
 }
 
 /**

@@ -124,3 +124,7 @@ export interface Scope {
 
 /** Ends the `through` of a Consequence for data that an Application has elsewhere. No step of this target can keep that. */
 export const NOT_HERE = 'It is not on the cluster of this target, so drctl cannot see whether its disk is kept';
+
+/** The same where the object may be on this cluster or on another one. */
+export const ONLY_A_MARK =
+  'Only a mark here says that its Application deploys to this cluster, and a failover leaves such marks. If it deploys to another one, drctl cannot see whether the disk there is kept';

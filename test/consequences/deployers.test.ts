@@ -193,10 +193,10 @@ describe('a set of another cluster is in doubt', () => {
     expect(doubts({ status: 'OutOfSync', health: { status: 'Missing' } })).toEqual([]);
   });
 
-  test('unless the mark of its Application shows that the other cluster is this one', () => {
+  test('also if this cluster has a mark of its Application: a failover leaves that behind', () => {
     const annotations = { 'argocd.argoproj.io/tracking-id': 'shop:/ConfigMap:shop/settings' };
     expect(doubts({ status: 'Synced' }, make('v1 ConfigMap shop/settings'))).toHaveLength(1);
-    expect(doubts({ status: 'Synced' }, make('v1 ConfigMap shop/settings', { annotations }))).toEqual([]);
+    expect(doubts({ status: 'Synced' }, make('v1 ConfigMap shop/settings', { annotations }))).toHaveLength(1);
   });
 });
 

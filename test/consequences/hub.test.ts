@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { CONSEQUENCE_RULES, foresightOf } from '../../src/consequences/index.ts';
 import type { Change } from '../../src/model/change.ts';
+import type { JsonObject } from '../../src/model/json.ts';
+import type { OwnCluster } from '../../src/model/target.ts';
 import type { KubeObject, ReadWorld } from '../../src/ports/read-world.ts';
 import { type Still, stillWorld } from '../inventory/still-world.ts';
 import { application, listed, prune } from './application.ts';
@@ -24,11 +26,11 @@ async function endangered(change: Change, cluster: string): Promise<string[]> {
   return inDanger(change, { objects }, { objects: [shop] });
 }
 
-async function inDanger(change: Change, here: Still, hub?: Still): Promise<string[]> {
+async function inDanger(change: Change, here: Still, hub?: Still, cluster?: OwnCluster): Promise<string[]> {
   const spoke = stillWorld(here);
   const readers = { cluster: spoke.kube('cluster'), argocd: (hub ? stillWorld(hub) : spoke).kube('cluster') };
   const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
-  const [found = []] = await foresightOf(CONSEQUENCE_RULES)([change], world);
+  const [found = []] = await foresightOf(CONSEQUENCE_RULES)([change], world, { cluster });
   return found.flatMap(({ data, object }) => (data === 'lost' || data === 'unknown' ? object.name : []));
 }
 
@@ -188,4 +190,52 @@ test('the claim of a hub is lost by a prune, also where the spoke has a kept one
     world,
   );
   expect(found.filter(({ data }) => data === 'lost').map(({ object }) => object.endpoint)).toContain('argocd');
+});
+
+describe('a mark on a kept claim of this cluster, while its Application is deleted', () => {
+  const EAST = 'https://east.example';
+  const east = { uid: 'aaaaaaaa-0', servers: [EAST], hasArgocd: false };
+  const PERHAPS = ['uploads (perhaps of another cluster)'];
+  const resources = [listed('PersistentVolumeClaim', 'uploads', { status: 'Synced' })];
+  const shop = (destination: JsonObject, annotations = {}): KubeObject => {
+    const made = application({ finalizers, resources, spec: { destination } });
+    return { ...made, metadata: { ...made.metadata, annotations } };
+  };
+  const tools = (destination: JsonObject) => make(`${ARGO} Application argocd/tools`, { spec: { destination } });
+  const frozen = (to: string) => ({ 'holder.drctl/aaaaaaaa': '{}', 'drctl/freeze': JSON.stringify({ to }) });
+  const ofTools = claimed('cache', 'Retain', {
+    annotations: { 'argocd.argoproj.io/tracking-id': 'tools:/PersistentVolumeClaim:shop/cache' },
+  });
+
+  test.each([
+    ['counts where the address is that of the target', [shop({ server: EAST })], [], []],
+    ['counts where only a name is known', [shop({ name: 'west' })], [], []],
+    ['counts where a freeze has asked', [shop({ server: 'https://b' }, frozen('https://b'))], [], []],
+    ['is in doubt against another address', [shop({ server: 'https://b' })], [], PERHAPS],
+    ['is in doubt where it has moved since', [shop({ server: 'https://b' }, frozen(EAST))], [], PERHAPS],
+    [
+      'is in doubt where another destination is the target',
+      [shop({ name: 'west' }), tools({ server: EAST })],
+      [],
+      PERHAPS,
+    ],
+    [
+      'is in doubt where marks lead to two clusters',
+      [shop({ name: 'west' }), tools({ name: 'east' })],
+      ofTools,
+      PERHAPS,
+    ],
+  ])('%s', async (_, hub, more, names) => {
+    const here = { objects: [...claimed('uploads', 'Retain', UPLOADS), ...more] };
+    expect(await inDanger(onHub(deleting(hub[0] as KubeObject)), here, { objects: hub }, east)).toEqual(names);
+  });
+
+  test('is no mark if Helm has written it, and Argo CD goes by annotations', async () => {
+    const data = { 'application.resourceTrackingMethod': 'annotation' };
+    const hub = [shop({ name: 'west' }), { ...make('v1 ConfigMap argocd/argocd-cm'), data }];
+    const here = { objects: claimed('uploads', 'Retain', { labels }) };
+    expect(await inDanger(onHub(deleting(hub[0] as KubeObject)), here, { objects: hub }, east)).toEqual([
+      'uploads of another cluster',
+    ]);
+  });
 });

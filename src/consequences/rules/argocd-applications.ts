@@ -1,7 +1,6 @@
 import { writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { runningHooksOf } from '../../inventory/running-hooks.ts';
-import { NOT_HERE } from '../../model/change.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -20,16 +19,7 @@ import { cascades, takenAlong } from './argocd-deletions.ts';
 import { keptByPods } from './kept-by-pods.ts';
 import { doubtsAbout } from './reach.ts';
 import { mayStart, startsArgocd } from './started.ts';
-import {
-  forces,
-  hooksRunningFor,
-  isKept,
-  managedBy,
-  mayTakeAlong,
-  optionsOf,
-  orphansIn,
-  type Managed,
-} from './argocd-resources.ts';
+import { forces, hooksRunningFor, isKept, managedBy, optionsOf, orphansIn, reactionOf } from './argocd-resources.ts';
 import { forcedForArgocd } from './forced-by-mark.ts';
 import { goesByLabel, marks, isAnnotatedFor, isLabelledFor, isTrackedFor } from './argocd-tracking.ts';
 import { ownerless } from './argocd-ownerless.ts';
@@ -357,14 +347,6 @@ function onlyObject({ thing, through }: Reaction): Reaction {
   const then = 'Velero lists it again only if its storage has it. To keep it, annotate it with';
   const keep = 'argocd.argoproj.io/sync-options=Prune=false';
   return { thing, through: `${through}. ${then} ${keep}`, data: 'unknown', may: true };
-}
-
-function reactionOf({ thing, seen, isUnlisted, isRemote }: Managed, through: string): Reaction {
-  // an object on a cluster that is not this target's: its volume cannot be looked at
-  if (seen) return { thing, through };
-  if (isUnlisted || mayTakeAlong(thing.object)) return { thing, through, data: 'unknown', may: true };
-  const why = isRemote ? NOT_HERE : 'drctl does not find it. If it is gone, let Argo CD compare with auto-sync off';
-  return { thing, through: `${through}. ${why}`, data: 'lost' };
 }
 
 /** By itself, or by an operation that is asked for. Before 3.1 `enabled: false` is not known and the sync is on. */

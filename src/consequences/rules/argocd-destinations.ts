@@ -1,12 +1,22 @@
-import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
+import { deploysElsewhere, isKnownAs, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { marksOf } from '../../inventory/argocd-marks.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
+import { HOLD_NOTES, isHoldKeyOf } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
 
+/** What tells where the Applications for other clusters than that of Argo CD deploy. Each set has values of `destinationOf`. */
+interface Spokes {
+  readonly all: ReadonlySet<string>;
+  /** An object of the target has the mark of an Application for these. */
+  readonly marked: ReadonlySet<string>;
+  /** The target's own, by its address, or because drctl has frozen an Application there for this cluster. */
+  readonly own: ReadonlySet<string>;
+}
+
 /** By view, as the clusters were found: it is asked for each Application of a hub. */
-const IN_DOUBT = new WeakMap<ClusterView, ReadonlySet<string>>();
+const SPOKES = new WeakMap<ClusterView, Spokes>();
 
 /** The name or the address of the cluster that an Application deploys to. */
 export function destinationOf({ object: { spec } }: Thing): string {
@@ -15,23 +25,53 @@ export function destinationOf({ object: { spec } }: Thing): string {
 
 /** Whether its hub has several spokes, and no object of the target has the mark of an Application for that one. */
 export function mayBeForOtherSpoke(application: Thing, view: ClusterView): boolean {
-  const doubtful = IN_DOUBT.get(view) ?? doubtfulSpokes(application, view);
-  IN_DOUBT.set(view, doubtful);
-  return doubtful.has(destinationOf(application));
+  const { all, marked } = spokesIn(application, view);
+  const to = destinationOf(application);
+  return all.size > 1 && all.has(to) && !marked.has(to);
+}
+
+/**
+ * Whether its marks on this cluster may be left over, as after a failover: something says that it deploys to another cluster now.
+ * Its address is not the target's, Argo CD runs here, another destination is the target's, or marks here lead to several.
+ */
+export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
+  if (!deploysElsewhere(application.object)) return false;
+  const { marked, own } = spokesIn(application, view);
+  const to = statedDestinationOf(application.object);
+  if (isKnownAs(to, view.cluster) || own.has(destinationOf(application))) return false;
+  const hasOtherAddress = to.server !== undefined && view.cluster !== undefined;
+  return hasOtherAddress || application.endpoint === 'cluster' || own.size > 0 || marked.size > 1;
 }
 
 /** `asked` may have left the view, since it is being deleted. */
-function doubtfulSpokes(asked: Thing, view: ClusterView): Set<string> {
+function spokesIn(asked: Thing, view: ClusterView): Spokes {
+  const known = SPOKES.get(view);
+  if (known) return known;
   const all = [asked, ...view.ofKind('argoproj.io', 'Application')].filter(({ object }) => deploysElsewhere(object));
-  const spokes = new Set(all.map(destinationOf));
-  if (spokes.size < 2) return new Set();
   const marks = new Set(
-    view
-      .all()
+    (all.length === 0 ? [] : view.all())
       // a restore copies the marks of another cluster
       .filter(({ endpoint, object }) => endpoint === 'cluster' && !object.metadata.labels?.['velero.io/restore-name'])
       .map(({ object }) => applicationOf(object) ?? labelledApplicationOf(object)),
   );
-  for (const one of all) if (marksOf(one.object).some((mark) => marks.has(mark))) spokes.delete(destinationOf(one));
+  const placesOf = (things: readonly Thing[]) => new Set(things.map(destinationOf));
+  const spokes = {
+    all: placesOf(all),
+    marked: placesOf(all.filter(({ object }) => marksOf(object).some((mark) => marks.has(mark)))),
+    own: placesOf(
+      all.filter((one) => isKnownAs(statedDestinationOf(one.object), view.cluster) || isFrozenHere(one, view)),
+    ),
+  };
+  SPOKES.set(view, spokes);
   return spokes;
+}
+
+/** A freeze asks a person about a destination that it does not know. Its note says which one that was. */
+function isFrozenHere(application: Thing, { cluster }: ClusterView): boolean {
+  const { annotations = {} } = application.object.metadata;
+  return (
+    cluster !== undefined &&
+    Object.keys(annotations).some((key) => isHoldKeyOf(key, cluster.uid)) &&
+    annotations[HOLD_NOTES.freeze]?.includes(`"to":${JSON.stringify(destinationOf(application))}`) === true
+  );
 }

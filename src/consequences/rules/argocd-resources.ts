@@ -2,10 +2,12 @@ import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
+import { NOT_HERE, ONLY_A_MARK } from '../../model/change.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import type { Reaction } from '../rule.ts';
 import { isData, isHook, keyOf, type Thing } from '../thing.ts';
-import { destinationOf, mayBeForOtherSpoke } from './argocd-destinations.ts';
+import { destinationOf, mayBeForOtherSpoke, mayHaveLeft } from './argocd-destinations.ts';
 import { isExcluded, isTrackedFor, marks, trackedBy } from './argocd-tracking.ts';
 import { memberClaimsIn } from './stateful-set-claims.ts';
 
@@ -25,6 +27,8 @@ export interface Managed {
   readonly seen: boolean;
   /** It was not seen, and its Application deploys to another cluster than that of Argo CD. */
   readonly isRemote?: boolean;
+  /** Only a mark says that the Application means the object of this cluster. So it counts twice: as seen, and as one that is elsewhere. */
+  readonly isEither?: true;
   /** It stands for whatever the Application has on a cluster that Argo CD cannot look at. */
   readonly isUnlisted?: true;
 }
@@ -55,6 +59,16 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
     found.set(keyOf(thing), { thing, kind, prunable: false, isSynced: false, seen: true, isUncompared });
   }
   return found.size === 0 && isCutOff(application) ? [unlistedOf(application)] : [...found.values()];
+}
+
+/** What follows when Argo CD deletes it. The volume of an object on another cluster cannot be looked at. */
+export function reactionOf({ thing, seen, isUnlisted, isRemote: isFar, isEither }: Managed, through: string): Reaction {
+  if (seen) return { thing, through, ...(isEither && { may: true }) };
+  const data = mayTakeAlong(thing.object) ? 'unknown' : 'lost';
+  if (isEither) return { thing, through: `${through}. ${ONLY_A_MARK}`, data, may: true };
+  if (isUnlisted || data === 'unknown') return { thing, through, data: 'unknown', may: true };
+  const why = isFar ? NOT_HERE : 'drctl does not find it. If it is gone, let Argo CD compare with auto-sync off';
+  return { thing, through: `${through}. ${why}`, data: 'lost' };
 }
 
 /** Argo CD lists each object with its mark that is on the cluster of the Application and has no owner. For a claim, its set counts as one. */
@@ -127,6 +141,9 @@ export function namedIn(one: unknown): KubeObject {
   };
 }
 
+/** The end of the name of an object that is on another cluster, unless it is the one of this cluster. */
+export const PERHAPS_ELSEWHERE = ' (perhaps of another cluster)';
+
 /** What an entry of `status.resources` stands for. Where nothing tells of which cluster it is, that is two objects. */
 function listed(one: unknown, application: Thing, view: ClusterView): Managed[] {
   const named = namedIn(one);
@@ -140,18 +157,26 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
   // Argo CD may leave a definition without its mark
   const isMarked = (isSynced || prunable) && kind !== 'CustomResourceDefinition';
   const isHere = thing !== undefined && !isNamesake(thing, application, view, isMarked);
-  const here = isHere ? [{ thing, kind, prunable, isSynced, seen: true }] : [];
-  if (isHere && (!mayBeForOtherSpoke(application, view) || marks(application, thing, view))) return here;
+  const isOwn = isHere && (!mayBeForOtherSpoke(application, view) || isTrackedFor(application, thing, view));
+  const either = isOwn && mayHaveLeft(application, view) && { isEither: true as const };
+  const here = isHere ? [{ thing, kind, prunable, isSynced, seen: true, ...either }] : [];
+  if (isOwn && !either) return here;
   // under its plain name it would take the place of this cluster's object in the view
   const object = thing
-    ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }
+    ? {
+        ...named,
+        metadata: {
+          ...named.metadata,
+          name: `${named.metadata.name}${either ? PERHAPS_ELSEWHERE : ' of another cluster'}`,
+        },
+      }
     : named;
   const isMissing = textAt(one, 'health', 'status') === 'Missing';
   if (!WATCHED.has(kind) && !(isRemote(application) && mayTakeAlong(named))) return here;
   const unseen = { endpoint: application.endpoint, object };
   return [
     ...here,
-    { thing: unseen, kind, prunable, isSynced, isMissing, seen: false, isRemote: isRemote(application) },
+    { thing: unseen, kind, prunable, isSynced, isMissing, seen: false, isRemote: isRemote(application), ...either },
   ];
 }
 
@@ -164,7 +189,7 @@ function isNamesake(thing: Thing, application: Thing, view: ClusterView, isMarke
   // a test of a backup brings the marks of another cluster here
   const isCopy =
     thing.endpoint === application.endpoint && thing.object.metadata.labels?.['velero.io/restore-name'] !== undefined;
-  if (marks(application, thing, view)) return isCopy;
+  if (isTrackedFor(application, thing, view)) return isCopy;
   return (
     isMarked ||
     thing.endpoint === application.endpoint ||

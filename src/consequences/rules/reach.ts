@@ -3,13 +3,23 @@ import { alongsideFlags } from '../../model/alongside.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { deployerOf, LAST_APPLIED, writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { ONLY_A_MARK } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
-import { DEPLOYERS, isRemote, leftBehind, managedBy, mayTakeAlong, namedIn } from './argocd-resources.ts';
-import { marks } from './argocd-tracking.ts';
+import { mayHaveLeft } from './argocd-destinations.ts';
+import {
+  DEPLOYERS,
+  isRemote,
+  leftBehind,
+  managedBy,
+  mayTakeAlong,
+  namedIn,
+  PERHAPS_ELSEWHERE,
+} from './argocd-resources.ts';
+import { isTrackedFor } from './argocd-tracking.ts';
 import { farClaimsOf } from './far-claims.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import {
@@ -166,7 +176,10 @@ export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
     .flatMap((application) => {
       const managed = managedBy(application, view);
       // Argo CD may know this cluster by any name. A name that both clusters have proves nothing: the mark of the Application does
-      if (managed.some(({ thing, seen }) => seen && marks(application, thing, view)))
+      if (
+        !mayHaveLeft(application, view) &&
+        managed.some(({ thing, seen }) => seen && isTrackedFor(application, thing, view))
+      )
         return managed.flatMap(({ thing, seen, isSynced }) => (!seen && isSynced && isData(thing) ? [thing] : []));
       return managed
         .flatMap(({ thing, seen, isMissing }) => (seen || isMissing ? [] : [thing]))
@@ -225,6 +238,7 @@ function adviceOn(data: Thing, keep: string, view: ClusterView): string {
     return 'Git has that DeleteBackupRequest, and Velero deletes the backup with its snapshots. Take the request out of Git first';
   if (metadata.name.startsWith(STORED))
     return 'Git has that storage location, and drctl does not see it here. Velero deletes the expired backups in its bucket, unless Git says accessMode: ReadOnly';
+  if (metadata.name.endsWith(PERHAPS_ELSEWHERE)) return ONLY_A_MARK;
   if (view.find(data) === undefined)
     return metadata.name.startsWith('*')
       ? 'If it deploys to another cluster, drctl cannot see the disks there: keep them first, with a target for that cluster'
