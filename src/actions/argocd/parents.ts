@@ -29,10 +29,9 @@ export function parentsOf(
 ): string[] {
   const { metadata } = object;
   const names = new Set(all.map((one) => one.name));
-  // Helm writes this label too, with the name of a release. So the Application that it names is no parent if it lists only other kinds.
+  // Helm writes this label too, with the name of a release. So the Application that it names may be no parent.
   const label = metadata.labels?.['app.kubernetes.io/instance']?.replace('_', '/');
-  const listed = all.filter((one) => one.name === label).flatMap((one) => listAt(one.object, 'status', 'resources'));
-  const mayBeParent = listed.length === 0 || listed.some((one) => textAt(one, 'kind') === 'Application');
+  const mayBeParent = all.some((one) => one.name === label && mayMake(one.object, object, whose));
   const marked = [trackedBy(object), mayBeParent ? label : undefined];
   const sets = (metadata.ownerReferences ?? []).filter(({ kind }) => kind === 'ApplicationSet');
   const own = [`Application ${metadata.name}`, ...sets.map((set) => `ApplicationSet ${set.name}`)];
@@ -56,6 +55,15 @@ export function parentsOf(
   // a mark says `team-a_shop` for an Application outside the namespace of Argo CD
   const found = [...marked.map((mark) => mark?.replace('_', '/')), ...here.map((one) => one.name)];
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
+}
+
+/** It lists an Application, or nothing. One that lists nothing and deploys to another cluster counts only if it deploys into the child's namespace. */
+function mayMake(parent: KubeObject, child: KubeObject, whose: Surroundings['whose']): boolean {
+  const listed = listAt(parent, 'status', 'resources');
+  if (listed.length > 0) return listed.some((one) => textAt(one, 'kind') === 'Application');
+  if (!deploysElsewhere(parent) || whose(statedDestinationOf(parent)) === 'own') return true;
+  // a hub may be registered under its own address
+  return textAt(parent, 'spec', 'destination', 'namespace') === child.metadata.namespace;
 }
 
 /** Argo CD may track by any label. */

@@ -10,6 +10,7 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { patchObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { refusalIfHeldElsewhere } from '../kube/held-elsewhere.ts';
+import { askAboutOthers } from '../kube/shared-deployers.ts';
 import { HELD_KINDS, refusalIfStopped, stoppedBelow } from './sync-holds.ts';
 import { FROZEN } from './note.ts';
 import { OPERATOR } from './comparison.ts';
@@ -106,7 +107,8 @@ function plan(given: Input, { application, held }: Seen, situation: Situation): 
   const refused =
     refusalOf(application) ??
     refusalIfHeldElsewhere(application, 'sync', situation) ??
-    refusalIfStopped(given.application, held, situation);
+    refusalIfStopped(given.application, held, situation) ??
+    askAboutOthers(application, { operation: {} }, situation);
   if (refused) return { ...refused, evidence };
   const item = syncItem(given, application, situation);
   return { effect: 'changes', items: [item], because: item.because, evidence, reaches: placesOf(given, application) };

@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { counted } from '../../model/counted.ts';
 import { untriedText } from '../../inventory/operators/index.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Change, Item } from '../../model/change.ts';
 import { type JsonObject, merged } from '../../model/json.ts';
 import type { Evidence } from '../../model/question.ts';
-import type { ReadWorld } from '../../ports/read-world.ts';
+import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { applyObject, createObject } from '../../changes/index.ts';
 import { kubeApply as applyKind } from '../../changes/kube-apply.ts';
 import { kubeCreate as createKind } from '../../changes/kube-create.ts';
@@ -17,6 +18,7 @@ import { besides, holds, partOf, sameForServer } from './compare.ts';
 import { placeholderText } from './placeholders.ts';
 import { keptText } from './kept-claims.ts';
 import { tierOf } from './order.ts';
+import { askAboutAll } from './shared-deployers.ts';
 
 /** A directory of manifests, stripped of its former life, in an order in which each finds what it needs. Never deletes. */
 export const kubeApply = defineAction<ReadWorld, ApplyInput, ApplySeen>({
@@ -74,8 +76,8 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
       }),
       foreseen: open.map((one) => foreseenOf(one, given, situation)),
     };
-  if (seen.byDisks?.effect === 'blocked')
-    return { ...seen.byDisks, foreseen: open.map((one) => foreseenOf(one, given, situation)) };
+  const stop = seen.byDisks?.effect === 'blocked' ? seen.byDisks : askAboutAll(open.flatMap(writtenOver), situation);
+  if (stop) return { ...stop, foreseen: open.map((one) => foreseenOf(one, given, situation)) };
   const isPart = [given.exclude ?? [], given.only ?? []].flat().length > 0;
   const [all, are] = seen.wanted.length === 1 ? ['the one object', 'is'] : [`all ${seen.wanted.length} objects`, 'are'];
   if (open.length === 0)
@@ -97,6 +99,14 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
     because: `${open.length} of ${seen.wanted.length} objects are missing or differ${hooksText(seen)}`,
     evidence: evidenceOf(seen, given),
   };
+}
+
+/** What is there, and those parts of the manifest that would change it. */
+function writtenOver({ live, object, dryRun }: Wanted): [KubeObject, JsonObject][] {
+  if (!live) return [];
+  const stored = dryRun && 'object' in dryRun ? dryRun.object : object;
+  const { spec: _, ...besideSpec } = object;
+  return [[live, (isDeepStrictEqual(live['spec'], stored['spec']) ? besideSpec : object) as unknown as JsonObject]];
 }
 
 /** An earlier step may bring back the namespace that the run is about. Earlier steps seldom make a second namespace. */

@@ -10,8 +10,10 @@ import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { clusterLabelOf, judgeOf } from '../argocd/clusters.ts';
 import { ARGO_API, SKIP_RECONCILE } from '../argocd/survey.ts';
 
+type Asked = Extract<Planned, { effect: 'blocked' }>;
+
 /** One Argo CD or Flux may serve many clusters, and a name is easily mistaken. So drctl asks before it changes what a deployer does on another one. */
-export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: Situation): Planned | undefined {
+export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: Situation): Asked | undefined {
   const { kind, apiVersion, metadata } = live;
   const kubeConfig = fieldOf(live, 'spec', 'kubeConfig') as Json | undefined;
   if (FLUX_DEPLOYERS.some((one) => one.kind === kind) && kubeConfig !== undefined && 'spec' in patch) {
@@ -25,6 +27,20 @@ export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: S
   const which = whose === 'other' ? 'another cluster' : 'which may be another cluster';
   const because = `Application ${metadata.name} deploys to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
   return asking(live, { ...to }, because, situation);
+}
+
+/** The same for several writes, as one question. Each is what is there, and what is written over it. */
+export function askAboutAll(
+  writes: readonly (readonly [live: KubeObject, written: JsonObject])[],
+  situation: Situation,
+): Asked | undefined {
+  const asked = writes.flatMap(([live, written]) => askAboutOthers(live, written, situation) ?? []);
+  const [first, ...more] = asked;
+  if (!first || more.length === 0) return first;
+  const because = `${counted(asked.length, 'deployer')} that this step changes may deploy to other clusters, and your answer counts for all. ${first.because}`;
+  const rows = asked.map((one) => [one.because.replace(/\. Change it all the same\?$/, '')]);
+  const evidence = [{ title: 'What may deploy to another cluster', columns: ['deployer'], rows }];
+  return { ...first, because, guards: asked.flatMap(({ guards = [] }) => guards), evidence };
 }
 
 function steers(patch: JsonObject): boolean {
@@ -60,7 +76,7 @@ export function askAboutStop(
   return asking(live, clusters, because, situation);
 }
 
-function asking({ metadata }: KubeObject, seen: Json, because: string, situation: Situation): Planned | undefined {
+function asking({ metadata }: KubeObject, seen: Json, because: string, situation: Situation): Asked | undefined {
   const guard = {
     name: 'other-cluster',
     object: metadata.name,

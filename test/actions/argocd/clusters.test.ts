@@ -253,14 +253,17 @@ it('argocd/freeze names a second ApplicationSet controller that runs beside the 
   });
 });
 
-it('argocd/freeze does not take an Application of another cluster for a parent by the label of Helm', async () => {
-  const staging = app('shop', { server: WEST, status: { resources: [{ kind: 'Service', name: 'web' }] } });
-  const own = app('shop-prod', { server: EAST });
-  const labels = { 'app.kubernetes.io/instance': 'shop' };
-  const hub = new Hub(staging, { ...own, metadata: { ...own.metadata, labels } });
-  await hub.carryOut('freeze', ALL, of('east'));
-  expect(hub.acting).toEqual(['shop']);
-});
+it.each([[[{ kind: 'Service', name: 'web' }]], [[]]])(
+  'argocd/freeze does not take an Application of another cluster that lists %j for a parent by the label of Helm',
+  async (resources) => {
+    const staging = app('shop', { server: WEST, status: { resources } });
+    const own = app('shop-prod', { server: EAST });
+    const labels = { 'app.kubernetes.io/instance': 'shop' };
+    const hub = new Hub(staging, { ...own, metadata: { ...own.metadata, labels } });
+    await hub.carryOut('freeze', ALL, of('east'));
+    expect(hub.acting).toEqual(['shop']);
+  },
+);
 
 it('takes a sync away that waits for a controller which does not run', async () => {
   const operation = { initiatedBy: { automated: true }, sync: { prune: true } };

@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
+import { argocdSync } from '../../../src/actions/argocd/sync.ts';
+import { kubeApply } from '../../../src/actions/kube/apply.ts';
 import { kubePatch } from '../../../src/actions/kube/patch.ts';
 import { kubeScale } from '../../../src/actions/kube/scale.ts';
 import { kubeStop } from '../../../src/actions/kube/stop.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
+import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { make } from '../../consequences/objects.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
@@ -59,4 +62,32 @@ it('kube/patch and kube/stop ask too, and only where the last pod goes', async (
   expect(blockedBecause(await planIn(kubeStop, stop, shared))).toContain('1 Application of 1 other cluster');
   expect((await planIn(kubePatch, patch(1), shared)).effect).toBe('changes');
   expect((await planIn(kubeStop, stop, alone)).effect).toBe('changes');
+});
+
+it.each([
+  [WEST, 'blocked'],
+  [HERE, 'changes'],
+])('argocd/sync asks before it syncs an Application of another cluster (%#)', async (live, effect) => {
+  const objects = [
+    { ...live, status: { sync: { status: 'OutOfSync' }, resources: [{ kind: 'Service', status: 'OutOfSync' }] } },
+  ];
+  expect((await planIn(argocdSync, { application: live.metadata.name }, { objects })).effect).toBe(effect);
+});
+
+it('kube/apply asks once about all Applications of other clusters that it would change', async () => {
+  const plan = (...live: KubeObject[]) => {
+    const written = live.map(({ apiVersion, kind, metadata: { name, namespace }, spec }) => ({
+      apiVersion,
+      kind,
+      metadata: { name, namespace },
+      spec: { ...(spec as object), syncPolicy: { automated: {} } },
+    }));
+    const files = [{ path: '/runbooks/m/a.yaml', text: written.map((one) => JSON.stringify(one)).join('\n---\n') }];
+    return planIn(kubeApply, { path: 'm' }, { objects: [make('v1 Namespace argocd'), ...live], files });
+  };
+  expect((await plan(HERE)).effect).toBe('changes');
+  expect(await plan(HERE, WEST, application('north', 'https://north.example'))).toMatchObject({
+    because: expect.stringMatching(/^2 deployers that this step changes may deploy to other clusters/),
+    guards: [{ object: 'west' }, { object: 'north' }],
+  });
 });
