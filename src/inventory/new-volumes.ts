@@ -138,12 +138,20 @@ function pickedProblem(
 
 /** No cloud tells whether a new volume is empty. So a person is asked before users write to it, and may give up what the claim had. */
 function unseenProblem(own: OwnVolume, live: ClaimFacts | undefined, question: Question): Problem | undefined {
-  const { namespace, name, chosen, unpaired = [] } = question.claim;
+  const { namespace, name, chosen, dumps, unpaired = [] } = question.claim;
   const isFilled = live?.uid === own.pv.claim?.uid && (live?.restoredBy ?? live?.dataSource) !== undefined;
   if (!isYounger(own, question) || !isProvisioned(own.pv) || isFilled || chosen !== undefined) return undefined;
+  const { name: pv, handle } = own.pv;
+  const dump = dumps?.get(pv);
+  if (dump?.createdAt !== undefined && dump.handle === handle && !isMadeAfter(dump.createdAt, question.impactAt))
+    return {
+      code: 'new-claim',
+      text: `somebody has made ${pv} of claim ${namespace}/${name} again since the incident start. The manifests have that volume from ${dump.createdAt}, on the same storage`,
+      next: [`if that storage still has the data: --choose ${namespace}/${name}=${pv}`],
+    };
   const other =
     unpaired[0] === undefined
-      ? 'drctl has found no older volume of it'
+      ? 'drctl has found no older volume for a claim of that name'
       : `The manifests have ${unpaired[0]}, which is for no claim`;
   return {
     code: 'no-volume',

@@ -7,6 +7,8 @@ import { isProvisioned } from '../inventory/provisioned.ts';
 /** These stand in the names of unrelated claims. */
 const COMMON = /\b(?:data|datadir|storage|volume|vol|pvc|pv|claim|\d+)\b/g;
 
+const UNTOLD = 'If it has another name now, correct the manifests, or give --choose that name. ';
+
 interface Volumes {
   readonly pvs: ReadonlyMap<string, PvFacts>;
   /** By the name of a claim: its old volume, which waits. */
@@ -14,7 +16,7 @@ interface Volumes {
 }
 
 /**
- * An upgrade may have given the claim `name` of the volume `old` another name. Returns a sentence with the choice for the new claim, or nothing.
+ * An upgrade may have given the claim `name` of the volume `old` another name. Returns a sentence with the choice for the new claim, or one that only says what to check.
  * That claim got a new volume within an hour of the release of the old one, has no old volume of its own, is of the same member, and has most of its name.
  */
 export function newNameText(name: string, old: PvFacts, claims: readonly ClaimFacts[], at: Volumes): string {
@@ -29,6 +31,6 @@ export function newNameText(name: string, old: PvFacts, claims: readonly ClaimFa
     .filter((one) => isNew(one) && memberEndOf(one.name)?.end === memberEndOf(name)?.end)
     .filter((one) => words(one) * 2 > own.split('-').length)
     .toSorted((a, b) => words(b) - words(a));
-  if (!best || (second && words(second) === words(best))) return '';
+  if (!best || (second && words(second) === words(best))) return UNTOLD;
   return `If it is called ${best.name} now: --choose ${best.namespace}/${best.name}=${old.name}. `;
 }

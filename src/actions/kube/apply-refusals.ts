@@ -85,6 +85,13 @@ export function blocked(refused: readonly Refusal[]): Extract<Planned, { effect:
 export const IMMUTABLE =
   /updates to statefulset spec for fields other than|\.spec\.(?:volumeClaimTemplates|serviceName|podManagementPolicy)/;
 
+/** The same for a StorageClass: only its metadata, `allowVolumeExpansion`, `allowedTopologies` and `mountOptions` can be changed. */
+function isFixedInClass({ kind }: KubeObject, { refused }: Refused): boolean {
+  const fixed =
+    /updates to \w+ are forbidden|field is immutable|[ -]\.(?:provisioner|parameters|reclaimPolicy|volumeBindingMode)\b/;
+  return kind === 'StorageClass' && fixed.test(refused);
+}
+
 /** The file and the object may each be valid, and not fit together. A policy that refuses the file would refuse a new object too. */
 const CLASH = /field is immutable|may not specify more than|may not be specified when/;
 
@@ -97,7 +104,7 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | strin
     return `ask for the rights that this prints: ${RIGHTS_COMMAND}`;
   if (dryRun.status === 403 && dryRun.refused.includes('attempting to grant RBAC permissions'))
     return `the file may be right: Kubernetes lets you grant only rights that you have. Ask an administrator to apply this ${object.kind}, or to give you those rights. Then resume`;
-  if (object.kind === 'StorageClass' && /updates to \w+ are forbidden|field is immutable/.test(dryRun.refused))
+  if (isFixedInClass(object, dryRun))
     return `a class cannot be changed, and old disks get their filesystem from it. If the file has the old class, and the fsType differs, give it another name, also in the claims. Otherwise take it out of the manifests. Compare: ${commandLine(['kubectl', 'get', 'storageclass', name, '-o', 'yaml'])}`;
   if (live && CLASH.test(dryRun.refused) && ['Deployment', 'DaemonSet'].includes(object.kind)) {
     const kubectl = (verb: string, ...more: string[]) =>
@@ -121,7 +128,10 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | strin
 function refusedByApi(one: Wanted, dryRun: Refused): Found {
   const next = conflictNext(one, dryRun);
   const isTaken =
-    dryRun.status === 409 && !dryRun.refused.includes('.spec.replicas') && !IMMUTABLE.test(dryRun.refused);
+    dryRun.status === 409 &&
+    !dryRun.refused.includes('.spec.replicas') &&
+    !IMMUTABLE.test(dryRun.refused) &&
+    !isFixedInClass(one.object, dryRun);
   return {
     text: `the API refuses ${one.key} (${dryRun.status}): ${dryRun.refused}`,
     ...(next !== undefined && { next: [next].flat() }),

@@ -29,8 +29,9 @@ export async function earlierDataOf(
   return unaskedDataIn(survey, snapshots, asking, world);
 }
 
-function lacksVolume({ own, problems }: Match): boolean {
-  return !own && problems.some(({ code }) => code === 'no-volume');
+/** Also where it has only a new one, of which no cloud says whether it is empty. */
+function lacksVolume({ problems }: Match): boolean {
+  return problems.some(({ code }) => code === 'no-volume');
 }
 
 /** `from:` has its own checks. */
@@ -49,7 +50,7 @@ export function withEarlierData(matches: readonly Match[], all: readonly Unasked
   const free = all.filter(({ disk, id }) => !given.has(disk) && !given.has(id));
   const byDisk = new Map(all.flatMap((one) => (one.kind === 'snapshot' ? [] : [[one.disk, one] as const])));
   return matches.map((match) => {
-    if (!match.own) return { ...match, earlier: free };
+    if (!match.own || lacksVolume(match)) return { ...match, earlier: free };
     const chosen = isToMove(match) ? byDisk.get(diskOf(match) ?? '') : undefined;
     return chosen?.doubt === undefined
       ? match
@@ -78,7 +79,9 @@ export function renamedLines(match: Match): string[] {
 const HELD = 'that claim is still there, and may be in use';
 
 function offerOf(match: Match, one: UnaskedData): string {
-  const { was, kind, madeAt, cluster, doubt, isHeld } = one;
+  const { was, kind, id, disk, cluster, doubt, isHeld } = one;
+  // where no cloud shows the disk, its PersistentVolume may have been made again
+  const madeAt = (id === disk ? match.claim.dumps?.get(id)?.createdAt : undefined) ?? one.madeAt;
   const made = madeAt === '' ? [] : `${kind === 'snapshot' ? 'taken' : 'made'} ${madeAt.slice(0, 16)}Z`;
   const facts = [made, cluster ?? [], isHeld ? HELD : [], doubt === undefined ? [] : `BUT ${doubt}`].flat().join('; ');
   const what = kind === 'snapshot' ? 'of which a snapshot is left' : `whose ${kind} is there`;
@@ -139,8 +142,13 @@ function earlierOf(match: Match): UnaskedData[][] {
     likeness(claim.name, b) - likeness(claim.name, a);
   return [...byName]
     .filter(([was]) => !isOfOther(was))
-    .toSorted(([a], [b]) => by(wordsShared, a, b) || by(commonStart, a, b))
+    .toSorted(([a, ofA], [b, ofB]) => by(wordsShared, a, b) || by(commonStart, a, b) || newest(ofB) - newest(ofA))
     .map(([, all]) => likeliestFirst(all));
+}
+
+/** Milliseconds since the epoch. A snapshot of an older disk may have been taken later, so it does not count. */
+function newest(all: readonly UnaskedData[]): number {
+  return Math.max(0, ...all.flatMap(({ kind, madeAt }) => (kind === 'snapshot' ? [] : Date.parse(madeAt) || [])));
 }
 
 /** Those with a doubt come last, and among them the snapshots. */
@@ -160,7 +168,9 @@ function isSameMember({ claim }: Match, { was }: UnaskedData): boolean {
   return end !== undefined && was.endsWith(end);
 }
 
-function commonStart(one: string, other: string): number {
+/** Up to a long number: that two time stamps begin alike says nothing. */
+function commonStart(name: string, other: string): number {
+  const one = name.replace(/\d{4}.*/, '');
   let length = 0;
   while (length < one.length && one[length] === other[length]) length += 1;
   return length;

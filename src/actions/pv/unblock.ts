@@ -152,6 +152,7 @@ function noVolumeLines(match: Match): string[] {
   // its only volume is new, and no cloud says whether that is empty
   if (own)
     return [
+      ...renamedLines(match),
       ...freeLines(match),
       `if the NEW volume has the data: --choose ${claim.namespace}/${claim.name}=${own.pv.name}`,
       ...copyLines(match),

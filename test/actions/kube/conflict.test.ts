@@ -55,3 +55,26 @@ it.each([
   );
   expect(planned.effect).toBe(effect);
 });
+
+it.each([
+  ['reclaimPolicy', false],
+  ['allowVolumeExpansion', true],
+])('a conflict about %s of a StorageClass can be overridden: %s', async (field, isOffered) => {
+  const object = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'gp2' },
+    reclaimPolicy: 'Retain',
+  };
+  const said = `Apply failed with 1 conflict: conflict with "eks" using storage.k8s.io/v1: .${field}`;
+  const planned = await planIn(
+    kubeApply,
+    { path: '/m' },
+    {
+      objects: [{ ...object, reclaimPolicy: 'Delete' }],
+      files: [{ path: '/m/class.json', text: JSON.stringify(object) }],
+      dryRun: () => Promise.resolve({ refused: said, status: 409 }),
+    },
+  );
+  expect([planned.effect, 'guards' in planned]).toEqual(['blocked', isOffered]);
+});

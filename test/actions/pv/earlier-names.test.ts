@@ -205,3 +205,12 @@ it('disks of two clusters are not told apart by their age', async () => {
   const doubted: unknown = expect.stringContaining('BUT several clusters');
   expect(await offers({ objects: [], volumes })).toEqual([doubted, doubted]);
 });
+
+it('of earlier names that differ only in a time stamp, the newest disk is offered first', async () => {
+  const volumes = [SPRING, AUTUMN, SUMMER].map((createTime, at) =>
+    ec2VolumeFor(`vol-${at}`, `gate-${createTime.slice(0, 10).replaceAll('-', '')}`, { createTime }),
+  );
+  const world = { objects: [namespaceObject(), nodeObject()], volumes };
+  const planned = await planIn(pvRebind, { namespace: 'shop', claims: ['gate-20260330'] }, world, { impactAt });
+  expect(blockedBecause(planned).match(/gate-\d+(?= before)/g)).toEqual(['gate-20261001', 'gate-20260701']);
+});

@@ -10,7 +10,7 @@ const OLD =
   '{apiVersion: v1, kind: PersistentVolume, metadata: {name: old}, spec: {csi: {driver: x.example, volumeHandle: h1}}}';
 
 /** The application was deployed at once on a new cluster, and a provisioner has given its claim a volume. */
-function plan(texts: readonly string[], choices = {}, overrides: Situation['overrides'] = []) {
+function plan(texts: readonly string[], choices = {}, overrides: Situation['overrides'] = [], more: KubeObject[] = []) {
   const made = pvObject({
     name: 'pvc-u1',
     claim: 'shop/data',
@@ -24,7 +24,12 @@ function plan(texts: readonly string[], choices = {}, overrides: Situation['over
   const objects = [namespaceObject(), nodeObject(), pv, claimObject({ name: 'data', uid: 'u1', volumeName: 'pvc-u1' })];
   const files = texts.map((text, at) => ({ path: `/runbooks/m/${at}.yaml`, text }));
   const situation = { impactAt: '2026-11-20T10:00:00Z', choices, overrides };
-  return planIn(pvRebind, { namespace: 'shop', manifests: 'm' }, { objects, files, noCloud: true }, situation);
+  return planIn(
+    pvRebind,
+    { namespace: 'shop', manifests: 'm' },
+    { objects: [...objects, ...more], files, noCloud: true },
+    situation,
+  );
 }
 
 it('asks before users write to a new volume, where the manifests have an old one that is for no claim', async () => {
@@ -69,4 +74,24 @@ it.each([
     { choices: { 'shop/data': 'pv-0' } },
   );
   expect([planned.effect, planned.mind ?? '']).toEqual(['changes', expect.stringMatching(text)]);
+});
+
+const MARCH = '2026-03-01T10:00:00Z';
+
+function volumeOf(name: string, claim: string, handle: string, creationTimestamp: string): KubeObject {
+  const made = pvObject({ name, claim, driver: 'x.example', handle, zone: undefined });
+  return { ...made, metadata: { ...made.metadata, creationTimestamp } };
+}
+
+it('offers the volume of an earlier name beside the new one, with the date of its dump', async () => {
+  const [dump, madeAgain] = [MARCH, '2026-11-20T11:30:00Z'].map((at) => volumeOf('notes', 'shop/notes', 'h1', at));
+  expect(blockedBecause(await plan([CLAIM, JSON.stringify(dump)], {}, [], [madeAgain as KubeObject]))).toMatch(
+    /called notes before, whose volume is there \(made 2026-03-01.*--choose shop\/data=notes/,
+  );
+});
+
+it('does not call a volume new that somebody has made again from its dump', async () => {
+  const said = blockedBecause(await plan([CLAIM, JSON.stringify(volumeOf('pvc-u1', 'shop/data', 'h2', MARCH))]));
+  expect(said).toContain(`The manifests have that volume from ${MARCH}`);
+  expect(said).not.toMatch(/NEW|may be empty/);
 });
