@@ -136,6 +136,8 @@ export interface UnaskedData {
   readonly id: string;
   /** The EC2 volume, or the PersistentVolume where there is none. It stays when a step makes or moves the PersistentVolume. */
   readonly disk: string;
+  /** Of its PersistentVolume. */
+  readonly handle?: string | undefined;
   /** RFC 3339. */
   readonly madeAt: string;
   readonly cluster?: string | undefined;

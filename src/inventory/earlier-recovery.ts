@@ -1,5 +1,6 @@
 import { STEP_TAG } from '../model/owner-tags.ts';
-import type { CloudReader, CloudVolume } from '../ports/disks.ts';
+import type { CloudReader, CloudSnapshot, CloudVolume } from '../ports/disks.ts';
+import { RECENT } from './lately.ts';
 import { claimIn } from './strays.ts';
 import type { Survey } from './survey.ts';
 
@@ -8,7 +9,7 @@ import type { Survey } from './survey.ts';
  * That recovery has most likely put the claim back on the older disk. A disk keeps its cluster tag when it moves, so the tags lead to the wrong one.
  * The trace is that one step of drctl has taken snapshots of both. It takes none of a disk that is surely another cluster's.
  */
-export async function recoveredBeside(
+export async function rivalsOfEarlierRecovery(
   { cloud: seen }: Pick<Survey, 'cloud'>,
   cloud: CloudReader,
 ): Promise<ReadonlyMap<string, CloudVolume>> {
@@ -21,6 +22,14 @@ export async function recoveredBeside(
   if (pairs.length === 0) return new Map();
   const from = [...new Set(pairs.flatMap(([id, older]) => [id, older.id]))];
   const taken = Map.groupBy(await cloud.snapshots({ from, tagged: STEP_TAG }), ({ volumeId }) => volumeId);
-  const stepsOf = (id: string) => (taken.get(id) ?? []).flatMap(({ tags }) => tags[STEP_TAG] ?? []);
-  return new Map(pairs.filter(([id, older]) => stepsOf(id).some((step) => stepsOf(older.id).includes(step))));
+  const of = (id: string) => taken.get(id) ?? [];
+  return new Map(
+    pairs.filter(([id, older]) => of(id).some((one) => of(older.id).some((other) => isOneRun(one, other)))),
+  );
+}
+
+/** The tag names no run, and two clusters may have had targets of one name. A run may have paused between two snapshots. */
+function isOneRun(one: CloudSnapshot, other: CloudSnapshot): boolean {
+  const apart = Math.abs(Date.parse(one.startTime) - Date.parse(other.startTime));
+  return one.tags[STEP_TAG] === other.tags[STEP_TAG] && apart < RECENT;
 }

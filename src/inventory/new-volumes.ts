@@ -145,9 +145,8 @@ function unseenProblem(own: OwnVolume, live: ClaimFacts | undefined, question: Q
   const dump = dumps?.get(pv);
   if (dump?.createdAt !== undefined && dump.handle === handle && !isMadeAfter(dump.createdAt, question.impactAt))
     return {
-      code: 'new-claim',
+      code: 'no-volume',
       text: `somebody has made ${pv} of claim ${namespace}/${name} again since the incident start. The manifests have that volume from ${dump.createdAt}, on the same storage`,
-      next: [`if that storage still has the data: --choose ${namespace}/${name}=${pv}`],
     };
   const other =
     unpaired[0] === undefined

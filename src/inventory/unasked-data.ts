@@ -50,7 +50,7 @@ export async function unaskedDataIn(
     const doubt = rivals?.get(diskOf(one)) ?? doubtOf(one, others, copiesOf.get(was) ?? [], impactAt);
     const [kind, id] = pv ? (['volume', pv.name] as const) : (['disk', diskOf(one)] as const);
     const facts = { madeAt: madeAtOf(one), cluster: clusterText(cloud), isHeld: pv?.phase === 'Bound' };
-    return { was, kind, id, disk: diskOf(one), doubt, ...facts };
+    return { was, kind, id, disk: diskOf(one), handle: pv?.handle, doubt, ...facts };
   });
   const besideVolumes = copies.map((one) => {
     const old = volumesOf.get(one.was)?.find((other) => !isMadeAfter(madeAtOf(other), impactAt));

@@ -7,7 +7,7 @@ import { isProvisioned } from '../inventory/provisioned.ts';
 /** These stand in the names of unrelated claims. */
 const COMMON = /\b(?:data|datadir|storage|volume|vol|pvc|pv|claim|\d+)\b/g;
 
-const UNTOLD = 'If it has another name now, correct the manifests, or give --choose that name. ';
+const WITHOUT_GUESS = 'If it has another name now, correct the manifests, or put that name into the next command. ';
 
 interface Volumes {
   readonly pvs: ReadonlyMap<string, PvFacts>;
@@ -31,6 +31,6 @@ export function newNameText(name: string, old: PvFacts, claims: readonly ClaimFa
     .filter((one) => isNew(one) && memberEndOf(one.name)?.end === memberEndOf(name)?.end)
     .filter((one) => words(one) * 2 > own.split('-').length)
     .toSorted((a, b) => words(b) - words(a));
-  if (!best || (second && words(second) === words(best))) return UNTOLD;
+  if (!best || (second && words(second) === words(best))) return WITHOUT_GUESS;
   return `If it is called ${best.name} now: --choose ${best.namespace}/${best.name}=${old.name}. `;
 }

@@ -26,12 +26,18 @@ async function endangered(change: Change, cluster: string): Promise<string[]> {
   return inDanger(change, { objects }, { objects: [shop] });
 }
 
-async function inDanger(change: Change, here: Still, hub?: Still, cluster?: OwnCluster): Promise<string[]> {
+async function foreseen(change: Change, here: Still, hub?: Still, cluster?: OwnCluster) {
   const spoke = stillWorld(here);
   const readers = { cluster: spoke.kube('cluster'), argocd: (hub ? stillWorld(hub) : spoke).kube('cluster') };
   const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
   const [found = []] = await foresightOf(CONSEQUENCE_RULES)([change], world, { cluster });
-  return found.flatMap(({ data, object }) => (data === 'lost' || data === 'unknown' ? object.name : []));
+  return found;
+}
+
+async function inDanger(...given: Parameters<typeof foreseen>): Promise<string[]> {
+  return (await foreseen(...given)).flatMap(({ data, object }) =>
+    data === 'lost' || data === 'unknown' ? object.name : [],
+  );
 }
 
 test.each([
@@ -173,8 +179,6 @@ test.each([
   expect(await inDanger(change, { objects: [web, ...here], unserved: ['Application'] })).toEqual(['uploads']);
 });
 
-const atHub = (change: Change): Change => ({ ...change, object: { ...change.object, endpoint: 'argocd' } });
-
 test('the claim of a hub is lost by a prune, also where the spoke has a kept one of that name', async () => {
   const pruned = [listed('PersistentVolumeClaim', 'uploads', { requiresPruning: true })];
   const blog = application({ resources: pruned, sync: 'OutOfSync', spec: { syncPolicy: {} } });
@@ -186,7 +190,7 @@ test('the claim of a hub is lost by a prune, also where the spoke has a kept one
     kube: (endpoint: string) => (endpoint === 'argocd' ? hub : spoke)?.kube('cluster'),
   } as ReadWorld;
   const [found = []] = await foresightOf(CONSEQUENCE_RULES)(
-    [atHub(patching(blog, { operation: { sync: { prune: true } } }))],
+    [onHub(patching(blog, { operation: { sync: { prune: true } } }))],
     world,
   );
   expect(found.filter(({ data }) => data === 'lost').map(({ object }) => object.endpoint)).toContain('argocd');
@@ -228,6 +232,29 @@ describe('a mark on a kept claim of this cluster, while its Application is delet
   ])('%s', async (_, hub, more, names) => {
     const here = { objects: [...claimed('uploads', 'Retain', UPLOADS), ...more] };
     expect(await inDanger(onHub(deleting(hub[0] as KubeObject)), here, { objects: hub }, east)).toEqual(names);
+  });
+
+  test('does not hide that Argo CD cannot tell what the other cluster has', async () => {
+    const cutOff = application({
+      finalizers,
+      resources: [],
+      sync: 'Unknown',
+      spec: { destination: { server: 'https://b' } },
+    });
+    const here = { objects: claimed('uploads', 'Retain', UPLOADS) };
+    expect(await inDanger(onHub(deleting(cutOff)), here, { objects: [cutOff] }, east)).toHaveLength(1);
+  });
+
+  test.each([
+    ['Prune=confirm', { metadata: { annotations: { 'argocd.argoproj.io/deletion-approved': 'now' } } }, true],
+    ['Prune=false', { operation: { sync: { prune: true } } }, false],
+  ])('leaves %s to the claim of the other cluster too', async (option, patch, isLost) => {
+    const pruned = [listed('PersistentVolumeClaim', 'uploads', { requiresPruning: true })];
+    const moved = application({ resources: pruned, spec: { syncPolicy: {}, destination: { server: 'https://b' } } });
+    const annotations = { ...UPLOADS.annotations, 'argocd.argoproj.io/sync-options': option };
+    const here = { objects: claimed('uploads', 'Retain', { annotations }) };
+    const found = await foreseen(onHub(patching(moved, patch)), here, { objects: [moved] }, east);
+    expect(found.some(({ data }) => data === 'lost')).toBe(isLost);
   });
 
   test('is no mark if Helm has written it, and Argo CD goes by annotations', async () => {

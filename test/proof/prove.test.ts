@@ -126,7 +126,7 @@ describe('the last look', () => {
     [
       'a volume whose claim was not made again',
       { ...WELL, objects: [claim, volume, lost], volumes: [disk('vol-0'), disk('vol-1')] },
-      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or give --choose that name. To have it made: --choose shop/data-db-1=pv-1',
+      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or put that name into the next command. To have it made: --choose shop/data-db-1=pv-1',
     ],
     [
       'a pod that lacks a Secret',
@@ -145,7 +145,7 @@ describe('the last look', () => {
         objects: [claim, volume, freed],
         volumes: [disk('vol-0'), disk('vol-1', { tags: { ...tagsOf('data-db-1'), ...SHOP } })],
       },
-      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or give --choose that name. To have it made: --choose shop/data-db-1=pv-1',
+      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or put that name into the next command. To have it made: --choose shop/data-db-1=pv-1',
     ],
     [
       'a volume whose deletion failed, and whose claim was not made again',
@@ -154,7 +154,7 @@ describe('the last look', () => {
         objects: [claim, volume, pvObject({ name: 'pv-1', claim: 'shop/data-db-1', handle: 'vol-1', phase: 'Failed' })],
         volumes: [disk('vol-0'), disk('vol-1')],
       },
-      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or give --choose that name. To have it made: --choose shop/data-db-1=pv-1',
+      'bad: pv-1 waits for claim shop/data-db-1, which is not there. If it has another name now, correct the manifests, or put that name into the next command. To have it made: --choose shop/data-db-1=pv-1',
     ],
     [
       'a volume that does not say its zone, where pods may start in two',

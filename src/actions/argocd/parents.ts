@@ -57,11 +57,11 @@ export function parentsOf(
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
 }
 
-/** It lists an Application, or nothing. One that lists nothing and deploys to another cluster counts only if it deploys into the child's namespace. */
+/** It lists an Application, or nothing. One that lists nothing and surely deploys to another cluster counts only if it deploys into the child's namespace. */
 function mayMake(parent: KubeObject, child: KubeObject, whose: Surroundings['whose']): boolean {
   const listed = listAt(parent, 'status', 'resources');
   if (listed.length > 0) return listed.some((one) => textAt(one, 'kind') === 'Application');
-  if (!deploysElsewhere(parent) || whose(statedDestinationOf(parent)) === 'own') return true;
+  if (!deploysElsewhere(parent) || whose(statedDestinationOf(parent)) !== 'other') return true;
   // a hub may be registered under its own address
   return textAt(parent, 'spec', 'destination', 'namespace') === child.metadata.namespace;
 }

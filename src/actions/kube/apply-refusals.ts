@@ -86,7 +86,7 @@ export const IMMUTABLE =
   /updates to statefulset spec for fields other than|\.spec\.(?:volumeClaimTemplates|serviceName|podManagementPolicy)/;
 
 /** The same for a StorageClass: only its metadata, `allowVolumeExpansion`, `allowedTopologies` and `mountOptions` can be changed. */
-function isFixedInClass({ kind }: KubeObject, { refused }: Refused): boolean {
+export function isFixedInClass(kind: string | undefined, refused: string): boolean {
   const fixed =
     /updates to \w+ are forbidden|field is immutable|[ -]\.(?:provisioner|parameters|reclaimPolicy|volumeBindingMode)\b/;
   return kind === 'StorageClass' && fixed.test(refused);
@@ -104,7 +104,7 @@ function conflictNext({ object, live }: Wanted, dryRun: Refused): string | strin
     return `ask for the rights that this prints: ${RIGHTS_COMMAND}`;
   if (dryRun.status === 403 && dryRun.refused.includes('attempting to grant RBAC permissions'))
     return `the file may be right: Kubernetes lets you grant only rights that you have. Ask an administrator to apply this ${object.kind}, or to give you those rights. Then resume`;
-  if (isFixedInClass(object, dryRun))
+  if (isFixedInClass(object.kind, dryRun.refused))
     return `a class cannot be changed, and old disks get their filesystem from it. If the file has the old class, and the fsType differs, give it another name, also in the claims. Otherwise take it out of the manifests. Compare: ${commandLine(['kubectl', 'get', 'storageclass', name, '-o', 'yaml'])}`;
   if (live && CLASH.test(dryRun.refused) && ['Deployment', 'DaemonSet'].includes(object.kind)) {
     const kubectl = (verb: string, ...more: string[]) =>
@@ -131,7 +131,7 @@ function refusedByApi(one: Wanted, dryRun: Refused): Found {
     dryRun.status === 409 &&
     !dryRun.refused.includes('.spec.replicas') &&
     !IMMUTABLE.test(dryRun.refused) &&
-    !isFixedInClass(one.object, dryRun);
+    !isFixedInClass(one.object.kind, dryRun.refused);
   return {
     text: `the API refuses ${one.key} (${dryRun.status}): ${dryRun.refused}`,
     ...(next !== undefined && { next: [next].flat() }),

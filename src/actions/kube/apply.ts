@@ -13,12 +13,12 @@ import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { applyInput, type ApplyInput } from './apply-input.ts';
 import { observeApply, type ApplySeen, type Wanted } from './apply-observe.ts';
-import { blocked, createLine, IMMUTABLE, isOfOthers, misfits, refusals } from './apply-refusals.ts';
+import { blocked, createLine, IMMUTABLE, isFixedInClass, isOfOthers, misfits, refusals } from './apply-refusals.ts';
 import { besides, holds, partOf, sameForServer } from './compare.ts';
 import { placeholderText } from './placeholders.ts';
 import { keptText } from './kept-claims.ts';
 import { tierOf } from './order.ts';
-import { askAboutAll } from './shared-deployers.ts';
+import { askAboutDeployers } from './shared-deployers.ts';
 
 /** A directory of manifests, stripped of its former life, in an order in which each finds what it needs. Never deletes. */
 export const kubeApply = defineAction<ReadWorld, ApplyInput, ApplySeen>({
@@ -51,7 +51,9 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
   const [never] = [
     ...tried.flatMap(({ change }) => ('refusal' in change ? change.refusal : [])),
     ...refused.flatMap(({ key, text }) =>
-      IMMUTABLE.test(text) ? `${key} differs in a field that cannot be changed` : [],
+      IMMUTABLE.test(text) || isFixedInClass(key.split('/')[0], text)
+        ? `${key} differs in a field that cannot be changed`
+        : [],
     ),
     ...refused.flatMap((one) =>
       'guard' in one && one.guard?.name === 'conflict'
@@ -76,7 +78,8 @@ function plan(given: ApplyInput, seen: ApplySeen, situation: Situation): Planned
       }),
       foreseen: open.map((one) => foreseenOf(one, given, situation)),
     };
-  const stop = seen.byDisks?.effect === 'blocked' ? seen.byDisks : askAboutAll(open.flatMap(writtenOver), situation);
+  const stop =
+    seen.byDisks?.effect === 'blocked' ? seen.byDisks : askAboutDeployers(open.flatMap(writtenOver), situation);
   if (stop) return { ...stop, foreseen: open.map((one) => foreseenOf(one, given, situation)) };
   const isPart = [given.exclude ?? [], given.only ?? []].flat().length > 0;
   const [all, are] = seen.wanted.length === 1 ? ['the one object', 'is'] : [`all ${seen.wanted.length} objects`, 'are'];

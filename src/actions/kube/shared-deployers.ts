@@ -21,16 +21,18 @@ export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: S
     return asking(live, kubeConfig, because, situation);
   }
   if (kind !== 'Application' || !apiVersion.startsWith('argoproj.io/') || !steers(patch)) return undefined;
-  const to = statedDestinationOf(live);
-  const whose = judgeOf([to], [], situation)(to);
-  if (whose === 'own') return undefined;
+  const [before, after] = [statedDestinationOf(live), statedDestinationOf(patch)];
+  const places = (after.server ?? after.name) === undefined ? [before] : [before, after];
+  const judged = places.map((one) => ({ to: one, whose: judgeOf([one], [], situation)(one) }));
+  const { to, whose } = judged.find((one) => one.whose !== 'own') ?? {};
+  if (!to) return undefined;
   const which = whose === 'other' ? 'another cluster' : 'which may be another cluster';
-  const because = `Application ${metadata.name} deploys to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
+  const because = `Application ${metadata.name} ${to === before ? 'deploys' : 'is to deploy'} to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
   return asking(live, { ...to }, because, situation);
 }
 
 /** The same for several writes, as one question. Each is what is there, and what is written over it. */
-export function askAboutAll(
+export function askAboutDeployers(
   writes: readonly (readonly [live: KubeObject, written: JsonObject])[],
   situation: Situation,
 ): Asked | undefined {

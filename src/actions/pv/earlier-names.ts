@@ -79,9 +79,10 @@ export function renamedLines(match: Match): string[] {
 const HELD = 'that claim is still there, and may be in use';
 
 function offerOf(match: Match, one: UnaskedData): string {
-  const { was, kind, id, disk, cluster, doubt, isHeld } = one;
+  const { was, kind, id, disk, handle, cluster, doubt, isHeld } = one;
   // where no cloud shows the disk, its PersistentVolume may have been made again
-  const madeAt = (id === disk ? match.claim.dumps?.get(id)?.createdAt : undefined) ?? one.madeAt;
+  const dump = id === disk ? match.claim.dumps?.get(id) : undefined;
+  const madeAt = (dump?.handle === handle ? dump?.createdAt : undefined) ?? one.madeAt;
   const made = madeAt === '' ? [] : `${kind === 'snapshot' ? 'taken' : 'made'} ${madeAt.slice(0, 16)}Z`;
   const facts = [made, cluster ?? [], isHeld ? HELD : [], doubt === undefined ? [] : `BUT ${doubt}`].flat().join('; ');
   const what = kind === 'snapshot' ? 'of which a snapshot is left' : `whose ${kind} is there`;

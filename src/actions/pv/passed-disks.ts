@@ -16,7 +16,7 @@ interface Option {
 /** Stops where a claim is to get one disk, and another one that the step would pass by may well have its last data. */
 export function askAboutPassedDisk(
   found: readonly Found[],
-  sources: Indexed & { readonly beside: ReadonlyMap<string, CloudVolume> },
+  sources: Indexed & { readonly earlierRivals: ReadonlyMap<string, CloudVolume> },
   { cluster }: Pick<Situation, 'cluster'>,
 ): Planned | undefined {
   const lost = cluster?.lost ?? [];
@@ -46,12 +46,12 @@ export function askAboutPassedDisk(
           ifTaken,
         ],
       };
-    const older = one.bare.dump ? undefined : sources.beside.get(taken);
+    const older = one.bare.dump ? undefined : sources.earlierRivals.get(taken);
     if (older)
       return {
         effect: 'blocked',
-        because: `claim ${name} had two disks in an earlier recovery: ${older.id} of cluster ${older.clusters.join(' and ')}, and the newer ${taken}. If it went back to ${older.id}, that one has the data`,
-        next: [`if it went back: ${lostFlags(lost, older)} --choose ${name}=${older.id}`, ifTaken],
+        because: `claim ${name} had two disks in an earlier recovery: ${older.id} of cluster ${older.clusters.join(' and ')}, and the newer ${taken}. If the claim went back to ${older.id}, that one has the data`,
+        next: [`if the claim went back: ${lostFlags(lost, older)} --choose ${name}=${older.id}`, ifTaken],
       };
   }
   return undefined;

@@ -1,7 +1,7 @@
 import { createObject } from '../../changes/index.ts';
 import type { ExpectedClaim, UnaskedData } from '../../inventory/candidate.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
-import { recoveredBeside } from '../../inventory/earlier-recovery.ts';
+import { rivalsOfEarlierRecovery } from '../../inventory/earlier-recovery.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
@@ -97,8 +97,8 @@ interface Seen {
   readonly off: readonly string[];
   /** By the id of a disk: the copies that may have replaced it. */
   readonly replacements: ReadonlyMap<string, readonly string[]>;
-  /** As `recoveredBeside` gives them. */
-  readonly beside: ReadonlyMap<string, CloudVolume>;
+  /** As `rivalsOfEarlierRecovery` gives them. */
+  readonly earlierRivals: ReadonlyMap<string, CloudVolume>;
   /** Disks that Velero has restored for claims that no tag names. */
   readonly unowned: readonly CloudVolume[];
   /** Names of the claims that have a snapshot of their own. */
@@ -192,7 +192,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     originals: await originalsOf(seen.cloud?.volumes ?? [], { pvs, dumped }, world, situation),
     uses: await usesOfDisks(withoutVolumes(seen), { ...scope, manifests: objects }, kube, world.cloud),
     replacements: await replacementsIn(seen, { known: pvs, dumped: dumps }, world.cloud, situation.impactAt),
-    beside: await recoveredBeside(seen, world.cloud),
+    earlierRivals: await rivalsOfEarlierRecovery(seen, world.cloud),
     copied: await copiedClaims(given.namespace, seen, world, situation),
     unowned:
       seen.cloud?.volumes[0] && !only ? await movedDisksIn(world.cloud, [...pvs, ...dumps], situation.impactAt) : [],

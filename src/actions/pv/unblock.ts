@@ -154,7 +154,7 @@ function noVolumeLines(match: Match): string[] {
     return [
       ...renamedLines(match),
       ...freeLines(match),
-      `if the NEW volume has the data: --choose ${claim.namespace}/${claim.name}=${own.pv.name}`,
+      `if ${claim.dumps?.has(own.pv.name) ? 'its present' : 'the NEW'} volume has the data: --choose ${claim.namespace}/${claim.name}=${own.pv.name}`,
       ...copyLines(match),
     ];
   if (candidates.length === 0)

@@ -12,8 +12,8 @@ interface Wanted extends Asked {
 }
 
 /**
- * One claim had files in a backup of the two days before. In this one it has no bytes, or it was made anew in between, and has less than half.
- * `earlier` are of the same Schedule, the newest first. Those of another cluster tell nothing of this one's claims.
+ * One claim had files in the backup before this one, or in one of the two days before. In this one it has no bytes, or it was made anew in between, and has less than half.
+ * `earlier` are of the same Schedule, the newest first. Those of another cluster count: a standby may have taken over from it, with empty disks.
  */
 export function shrunkFilesDoubts(
   backup: BackupFacts,
@@ -26,7 +26,7 @@ export function shrunkFilesDoubts(
     ({ claim }) => isWanted(claim, wanted) && !wanted.disks?.get(name)?.has(claim),
   );
   const near = earlier.filter(
-    (one) => one.isFound === backup.isFound && Date.parse(one.startedAt ?? '') > Date.parse(startedAt) - RECENT,
+    (one, at) => at === 0 || Date.parse(one.startedAt ?? '') > Date.parse(startedAt) - RECENT,
   );
   // a backup without any file has a doubt of its own
   for (const other of held.length === 0 ? [] : near) {
@@ -36,7 +36,8 @@ export function shrunkFilesDoubts(
     if (!first) continue;
     const claims = shrunk.map(({ claim }) => claim).toSorted();
     const why = first.isEmpty ? 'Velero reports no bytes' : 'the claim was made anew in between, maybe empty';
-    const lacking = held.filter((claim) => !claimsIn(other, wanted).includes(claim));
+    const kept = new Set(claimsIn(other, wanted));
+    const lacking = held.filter((claim) => !kept.has(claim));
     const but = lacking.length === 0 ? '' : `, and has NO files of ${lacking.join(', ')}`;
     return [
       {
@@ -52,10 +53,10 @@ export function shrunkFilesDoubts(
   return [];
 }
 
-/** With a selector, only the claims that the step expects are known to come back. */
+/** With a selector, only the claims that the step expects are known to come back. Where it expects none, any may. */
 function isWanted(claim: string, { selector, claims = [], sets = [] }: Wanted): boolean {
   const ofSet = sets.some((set) => claim.replace(/-\d+$/, '').endsWith(`-${set}`));
-  return selector === undefined || claims.includes(claim) || ofSet;
+  return selector === undefined || claims.length + sets.length === 0 || claims.includes(claim) || ofSet;
 }
 
 function hasShrunk(now: FileCopy, before: FileCopy | undefined): boolean {

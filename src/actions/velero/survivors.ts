@@ -9,6 +9,7 @@ import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { addStepLine, backOnOldVolumes, setAsideLine } from '../next.ts';
+import type { BackupFacts } from './survey.ts';
 import { backupNameOf, isLabelOf } from '../../inventory/backup-label.ts';
 import { unlessNoCloud } from '../../inventory/unless-no-cloud.ts';
 
@@ -16,6 +17,8 @@ export interface Survivor extends PvFacts {
   /** EC2 says that its disk was made from a snapshot since the incident start. Velero also makes PersistentVolumes again over old disks. */
   readonly isCopy: boolean;
 }
+
+type Dated = Pick<BackupFacts, 'name' | 'startedAt'>;
 
 type Told = Pick<Situation, 'impactAt' | 'backup' | 'run' | 'target'>;
 
@@ -56,8 +59,8 @@ export function refusalBeside(
     backups,
     evidence,
   }: {
-    readonly backup: { readonly name: string } | undefined;
-    readonly backups: readonly { readonly name: string }[];
+    readonly backup: Dated | undefined;
+    readonly backups: readonly Dated[];
     readonly evidence: Evidence;
   },
   when: Told,
@@ -72,7 +75,7 @@ export function refusalBeside(
       (phase !== 'Released' || isGivenUp(restoredFrom)),
   );
   const others = survivors.filter((one) => !copies.includes(one));
-  if (others.length > 0) return survived(others, evidence, when, otherBackupLines(others, backup?.name));
+  if (others.length > 0) return survived(others, evidence, when, newerBackupLines(others, backup, backups));
   const unused = copies.filter(({ phase }) => phase !== 'Bound');
   if (unused.length > 0) return leftOver(unused, evidence);
   const mixed = copies.filter(({ restoredFrom = '' }) => backup && !isLabelOf(backup.name, restoredFrom));
@@ -90,13 +93,16 @@ export function refusalBeside(
   };
 }
 
-/** Where all that survives was restored from another backup, it may lack what `backup` has. */
-function otherBackupLines(survivors: readonly Survivor[], backup: string | undefined): string[] {
-  const isOfOther = ({ isCopy, phase, restoredFrom }: Survivor): boolean =>
-    isCopy && phase === 'Released' && restoredFrom !== undefined && !isLabelOf(backup ?? '', restoredFrom);
-  if (backup === undefined || !survivors.every(isOfOther)) return [];
+/** Where all that survives was restored from older backups, it lacks what `backup` has. */
+function newerBackupLines(survivors: readonly Survivor[], backup: Dated | undefined, all: readonly Dated[]): string[] {
+  const older = all.filter(({ startedAt = '' }) => Date.parse(startedAt) < Date.parse(backup?.startedAt ?? ''));
+  const sources = survivors.flatMap(({ isCopy, phase, restoredFrom = '' }) =>
+    isCopy && phase === 'Released' ? (older.find(({ name }) => isLabelOf(name, restoredFrom)) ?? []) : [],
+  );
+  const [first] = sources;
+  if (!backup || !first || sources.length < survivors.length) return [];
   return [
-    `that is a copy from backup ${survivors[0]?.restoredFrom ?? ''}. To take ${backup} instead, without what was written to the copy: --backup ${backup}`,
+    `that is a copy from backup ${first.name}, begun ${first.startedAt ?? '?'}. To take the newer one, begun ${backup.startedAt ?? '?'}, without what was written to the copy: --backup ${backup.name}`,
   ];
 }
 

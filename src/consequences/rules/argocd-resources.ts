@@ -28,10 +28,12 @@ export interface Managed {
   /** It was not seen, and its Application deploys to another cluster than that of Argo CD. */
   readonly isRemote?: boolean;
   /** Only a mark says that the Application means the object of this cluster. So it counts twice: as seen, and as one that is elsewhere. */
-  readonly isEither?: true;
+  readonly mayBeElsewhere?: true;
   /** It stands for whatever the Application has on a cluster that Argo CD cannot look at. */
   readonly isUnlisted?: true;
 }
+
+const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 
 /** Kinds that are data, hold it, or take it along. Of others nothing follows here. */
 const WATCHED = new Set([
@@ -58,14 +60,18 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
     const { kind } = thing.object;
     found.set(keyOf(thing), { thing, kind, prunable: false, isSynced: false, seen: true, isUncompared });
   }
-  return found.size === 0 && isCutOff(application) ? [unlistedOf(application)] : [...found.values()];
+  const isUnlisted = isCutOff(application) && (found.size === 0 || mayHaveLeft(application, view));
+  return [...found.values(), ...(isUnlisted ? [unlistedOf(application)] : [])];
 }
 
 /** What follows when Argo CD deletes it. The volume of an object on another cluster cannot be looked at. */
-export function reactionOf({ thing, seen, isUnlisted, isRemote: isFar, isEither }: Managed, through: string): Reaction {
-  if (seen) return { thing, through, ...(isEither && { may: true }) };
+export function reactionOf(
+  { thing, seen, isUnlisted, isRemote: isFar, mayBeElsewhere }: Managed,
+  through: string,
+): Reaction {
+  if (seen) return { thing, through, ...(mayBeElsewhere && { may: true }) };
   const data = mayTakeAlong(thing.object) ? 'unknown' : 'lost';
-  if (isEither) return { thing, through: `${through}. ${ONLY_A_MARK}`, data, may: true };
+  if (mayBeElsewhere) return { thing, through: `${through}. ${ONLY_A_MARK}`, data, may: true };
   if (isUnlisted || data === 'unknown') return { thing, through, data: 'unknown', may: true };
   const why = isFar ? NOT_HERE : 'drctl does not find it. If it is gone, let Argo CD compare with auto-sync off';
   return { thing, through: `${through}. ${why}`, data: 'lost' };
@@ -158,7 +164,7 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
   const isMarked = (isSynced || prunable) && kind !== 'CustomResourceDefinition';
   const isHere = thing !== undefined && !isNamesake(thing, application, view, isMarked);
   const isOwn = isHere && (!mayBeForOtherSpoke(application, view) || isTrackedFor(application, thing, view));
-  const either = isOwn && mayHaveLeft(application, view) && { isEither: true as const };
+  const either = isOwn && mayHaveLeft(application, view) && { mayBeElsewhere: true as const };
   const here = isHere ? [{ thing, kind, prunable, isSynced, seen: true, ...either }] : [];
   if (isOwn && !either) return here;
   // under its plain name it would take the place of this cluster's object in the view
@@ -168,6 +174,7 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
         metadata: {
           ...named.metadata,
           name: `${named.metadata.name}${either ? PERHAPS_ELSEWHERE : ' of another cluster'}`,
+          ...(either && syncOptionsOf(thing)),
         },
       }
     : named;
@@ -178,6 +185,11 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
     ...here,
     { thing: unseen, kind, prunable, isSynced, isMissing, seen: false, isRemote: isRemote(application), ...either },
   ];
+}
+
+/** One source has written both objects, so they say the same about their sync. */
+function syncOptionsOf(thing: Thing): Pick<KubeObject['metadata'], 'annotations'> {
+  return { annotations: { [SYNC_OPTIONS]: optionsOf(thing).join(',') } };
 }
 
 /**
@@ -245,7 +257,7 @@ export function forces({ object }: Thing, thing: Thing): boolean {
 
 /** The words by which an object says how Argo CD is to sync it. */
 export function optionsOf({ object }: Thing): string[] {
-  const options = object.metadata.annotations?.['argocd.argoproj.io/sync-options'] ?? '';
+  const options = object.metadata.annotations?.[SYNC_OPTIONS] ?? '';
   return options.split(',').map((one) => one.trim());
 }
 

@@ -265,6 +265,13 @@ it.each([[[{ kind: 'Service', name: 'web' }]], [[]]])(
   },
 );
 
+it('argocd/freeze stops a parent that lists nothing, on a hub that is registered under a name', async () => {
+  const root = app('root', { name: 'hub', namespace: 'default' });
+  const hub = new Hub(root, app('shop', { server: EAST, parent: 'root' }));
+  await hub.carryOut('freeze', { destination: { namespace: 'shop' } }, of('east'));
+  expect(hub.acting).toEqual([]);
+});
+
 it('takes a sync away that waits for a controller which does not run', async () => {
   const operation = { initiatedBy: { automated: true }, sync: { prune: true } };
   const hub = new Hub({ ...app('shop'), operation });

@@ -77,4 +77,5 @@ it.each([
     },
   );
   expect([planned.effect, 'guards' in planned]).toEqual(['blocked', isOffered]);
+  expect(planned).toHaveProperty('mind', expect.stringContaining('The run may stop at a manifest'));
 });

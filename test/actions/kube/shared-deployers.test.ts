@@ -20,6 +20,8 @@ it.each([
   [WEST, { metadata: { finalizers: [] } }, 'blocked'],
   [WEST, { metadata: { annotations: { note: 'a' } } }, 'changes'],
   [flux({ kubeConfig: { secretRef: { name: 'west' } } }), { spec: { suspend: true } }, 'blocked'],
+  [HERE, { spec: { destination: { server: 'https://west.example' } } }, 'blocked'],
+  [HERE, { spec: { destination: { namespace: 'shop' } } }, 'changes'],
   [flux({}), { spec: { suspend: true } }, 'changes'],
 ])('kube/patch asks before it steers a deployer of another cluster (%#)', async (live, patch, effect) => {
   const {

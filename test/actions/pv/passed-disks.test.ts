@@ -5,7 +5,7 @@ import { pvRebuild } from '../../../src/actions/pv/rebuild.ts';
 import type { Planned, Situation } from '../../../src/model/action.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2Snapshot, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
-import type { Ec2Volume } from '../../inventory/still-world.ts';
+import type { Ec2Volume, Still } from '../../inventory/still-world.ts';
 import { blockedBecause, changesIn, planIn } from '../planning.ts';
 
 const CLAIM = 'data-kafka-0';
@@ -39,8 +39,7 @@ function worldOf(volumes: readonly Ec2Volume[], dumps: readonly KubeObject[] = [
 }
 
 const INPUT = { namespace: 'shop', manifests: 'm' };
-const rebuilt = (world: ReturnType<typeof worldOf>, more: Partial<Situation> = {}) =>
-  planIn(pvRebuild, INPUT, world, { ...LOST, ...more });
+const rebuilt = (world: Still, more: Partial<Situation> = {}) => planIn(pvRebuild, INPUT, world, { ...LOST, ...more });
 const lossIn = (planned: Planned): string => ('lost' in planned && planned.lost) || '';
 
 describe('a disk that was made for the claim after the incident start', () => {
@@ -91,6 +90,11 @@ describe('a disk with the tag of an earlier cluster', () => {
       next: [expect.stringContaining(`--lost-cluster prod-0 --choose shop/${CLAIM}=vol-0`), expect.anything()],
     });
     expect((await rebuilt(world, { choices: { [`shop/${CLAIM}`]: 'vol-1' } })).effect).toBe('changes');
+  });
+
+  it('is not asked about where the snapshots of one step are months apart', async () => {
+    const snapshots = [ec2Snapshot('snap-0', 'vol-0', { startTime: older.createTime }), ec2Snapshot('snap-1', 'vol-1')];
+    expect((await rebuilt({ ...worldOf(both), snapshots })).effect).toBe('changes');
   });
 
   it('is not asked about where each cluster has taken snapshots of its own disk', async () => {

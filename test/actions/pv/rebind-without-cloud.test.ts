@@ -90,8 +90,15 @@ it('offers the volume of an earlier name beside the new one, with the date of it
   );
 });
 
+it('does not give a volume the date of a dump that is of other storage', async () => {
+  const dump = JSON.stringify(volumeOf('notes', 'shop/notes', 'h1', MARCH));
+  const other = volumeOf('notes', 'shop/notes', 'h3', '2026-11-20T11:30:00Z');
+  expect(blockedBecause(await plan([CLAIM, dump], {}, [], [other]))).toContain('(made 2026-11-20T11:30Z');
+});
+
 it('does not call a volume new that somebody has made again from its dump', async () => {
   const said = blockedBecause(await plan([CLAIM, JSON.stringify(volumeOf('pvc-u1', 'shop/data', 'h2', MARCH))]));
   expect(said).toContain(`The manifests have that volume from ${MARCH}`);
+  expect(said).toContain('velero backup get');
   expect(said).not.toMatch(/NEW|may be empty/);
 });

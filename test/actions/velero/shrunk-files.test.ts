@@ -32,9 +32,13 @@ function doubtsOf(parts: readonly FileCopy[], earlier = older, more: Partial<Wan
 
 const EMPTIED = [copy('newer', 'db-0', 9), copy('older', 'spool', 10), copy('newer', 'spool', 0)];
 
-it('there is no doubt by a backup of another cluster, by one of weeks ago, or about a claim that is not to come back', () => {
-  expect(doubtsOf(EMPTIED, { ...older, isFound: true })).toEqual([]);
-  expect(doubtsOf(EMPTIED, { ...older, startedAt: '2026-10-25T00:00:00Z' })).toEqual([]);
+it('the backup before counts also if another cluster has made it, if it is a week old, or if a selector names no claim', () => {
+  expect(doubtsOf(EMPTIED, { ...older, isFound: true })).toHaveLength(1);
+  expect(doubtsOf(EMPTIED, { ...older, startedAt: '2026-11-13T02:00:00Z' })).toHaveLength(1);
+  expect(doubtsOf(EMPTIED, older, { selector: { app: 'db' } })).toHaveLength(1);
+});
+
+it('there is no doubt about a claim that is not to come back', () => {
   expect(doubtsOf(EMPTIED, older, { selector: { app: 'db' }, claims: ['db-0'] })).toEqual([]);
 });
 
