@@ -185,7 +185,7 @@ function played(
       event: { was: reaction.thing, follows: event },
       may,
       guess,
-      ...(reaction.isUnsaid && { via: through }),
+      ...((reaction.isUnsaid ?? reaction.explains) && { via: through }),
     });
   };
   // Guesses come last. A claim that perhaps goes with its release must not be out of sight when its namespace surely goes.

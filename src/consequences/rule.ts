@@ -33,6 +33,8 @@ export interface Reaction {
   readonly isLast?: true;
   /** The other rules are told of this deletion, and the plan names only what follows from it. */
   readonly isUnsaid?: true;
+  /** Whatever follows from it begins with its sentence too. */
+  readonly explains?: true;
   /** Only where the rule knows better than the object itself tells. */
   readonly data?: Consequence['data'];
   readonly basis?: Consequence['basis'];

@@ -119,7 +119,7 @@ test.each([
 
 test.each([
   ['another spoke', 'west', deployed, ['files of another cluster']],
-  ['this spoke, by the mark of its neighbour', 'east', deployed, []],
+  ['a spoke that only the mark of a neighbour tells', 'east', deployed, ['files (perhaps of another cluster)']],
   ['a spoke that no mark tells', 'east', [], ['files of another cluster']],
 ])('a kept claim without a mark is listed as out of sync for %s', async (_, name, marked, names) => {
   const status = { resources: [listed('PersistentVolumeClaim', 'files', { status: 'OutOfSync' })] };
@@ -207,30 +207,17 @@ describe('a mark on a kept claim of this cluster, while its Application is delet
   };
   const tools = (destination: JsonObject) => make(`${ARGO} Application argocd/tools`, { spec: { destination } });
   const frozen = (to: string) => ({ 'holder.drctl/aaaaaaaa': '{}', 'drctl/freeze': JSON.stringify({ to }) });
-  const ofTools = claimed('cache', 'Retain', {
-    annotations: { 'argocd.argoproj.io/tracking-id': 'tools:/PersistentVolumeClaim:shop/cache' },
-  });
 
   test.each([
-    ['counts where the address is that of the target', [shop({ server: EAST })], [], []],
-    ['counts where only a name is known', [shop({ name: 'west' })], [], []],
-    ['counts where a freeze has asked', [shop({ server: 'https://b' }, frozen('https://b'))], [], []],
-    ['is in doubt against another address', [shop({ server: 'https://b' })], [], PERHAPS],
-    ['is in doubt where it has moved since', [shop({ server: 'https://b' }, frozen(EAST))], [], PERHAPS],
-    [
-      'is in doubt where another destination is the target',
-      [shop({ name: 'west' }), tools({ server: EAST })],
-      [],
-      PERHAPS,
-    ],
-    [
-      'is in doubt where marks lead to two clusters',
-      [shop({ name: 'west' }), tools({ name: 'east' })],
-      ofTools,
-      PERHAPS,
-    ],
-  ])('%s', async (_, hub, more, names) => {
-    const here = { objects: [...claimed('uploads', 'Retain', UPLOADS), ...more] };
+    ['counts where the address is that of the target', [shop({ server: EAST })], []],
+    ['counts where the hub knows one spoke, by a name', [shop({ name: 'west' })], []],
+    ['counts where a freeze has asked', [shop({ server: 'https://b' }, frozen('https://b'))], []],
+    ['is in doubt against another address', [shop({ server: 'https://b' })], PERHAPS],
+    ['is in doubt where it has moved since', [shop({ server: 'https://b' }, frozen(EAST))], PERHAPS],
+    ['is in doubt where another destination is the target', [shop({ name: 'west' }), tools({ server: EAST })], PERHAPS],
+    ['is in doubt where the hub has several spokes', [shop({ name: 'west' }), tools({ name: 'east' })], PERHAPS],
+  ])('%s', async (_, hub, names) => {
+    const here = { objects: claimed('uploads', 'Retain', UPLOADS) };
     expect(await inDanger(onHub(deleting(hub[0] as KubeObject)), here, { objects: hub }, east)).toEqual(names);
   });
 

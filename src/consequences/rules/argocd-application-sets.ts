@@ -114,11 +114,14 @@ function leftOver(set: Thing, view: ClusterView): Reaction[] | undefined {
   );
 }
 
+const LIKE_DELETION =
+  'drctl cannot see what that prunes, and judges it like a deletion. If that stops the run, take the change back';
+
 /** Its Applications that deploy something else, or elsewhere, than its template says: its controller writes them anew. */
 function rewritten(set: Thing, view: ClusterView): Reaction[] {
   const through = `the template or list of ${nameOf(set)} has changed, so its Application may deploy something else`;
   const reactions = movedBy(set, view).flatMap((thing) => [
-    { thing, through, may: true as const },
+    { thing, through: `${through}. ${LIKE_DELETION}`, may: true as const, explains: true as const },
     // a sync of its new source can delete what does not go with it, such as the claims of a StatefulSet that gets smaller
     ...dataInReach([thing], view).map((data) => ({
       thing: data,

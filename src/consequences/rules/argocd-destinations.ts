@@ -31,16 +31,16 @@ export function mayBeForOtherSpoke(application: Thing, view: ClusterView): boole
 }
 
 /**
- * Whether its marks on this cluster may be left over, as after a failover: something says that it deploys to another cluster now.
- * Its address is not the target's, Argo CD runs here, another destination is the target's, or marks here lead to several.
+ * Whether its marks on this cluster may be left over, as after a failover: it may deploy to another cluster now.
+ * Its address is not the target's, Argo CD runs here, or the hub has several spokes.
  */
 export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
   if (!deploysElsewhere(application.object)) return false;
-  const { marked, own } = spokesIn(application, view);
+  const { all, own } = spokesIn(application, view);
   const to = statedDestinationOf(application.object);
   if (isKnownAs(to, view.cluster) || own.has(destinationOf(application))) return false;
   const hasOtherAddress = to.server !== undefined && view.cluster !== undefined;
-  return hasOtherAddress || application.endpoint === 'cluster' || own.size > 0 || marked.size > 1;
+  return hasOtherAddress || application.endpoint === 'cluster' || all.size > 1;
 }
 
 /** `asked` may have left the view, since it is being deleted. */
