@@ -1,3 +1,5 @@
+import { FROZEN, movedTo } from '../actions/argocd/note.ts';
+import { statedDestinationOf } from '../inventory/argocd-destination.ts';
 import { isActing, stopLine } from '../inventory/acting.ts';
 import { numberAt, textsAt } from '../inventory/fields.ts';
 import { FLUX_DEPLOYERS, servedOf } from '../inventory/flux.ts';
@@ -31,6 +33,8 @@ export interface StandingHold extends HoldMark {
   readonly cluster?: string;
   /** Somebody, or what deploys it, has started it again. */
   readonly acts?: true;
+  /** Of an Application that acts: the cluster to which somebody has pointed it since. */
+  readonly movedTo?: string;
   /** What stops it again then, where it is a deployer. */
   readonly stop?: string;
   /** What lets it go, where it is the target's own. */
@@ -187,7 +191,9 @@ function holdsOn(object: KubeObject, { note }: Place, target: Target): Found['ho
   const known = Object.keys(marks).length > 0 ? marks : { '': holdMarkOf(annotations[note] ?? '') };
   const cluster = target.pinned?.cluster.kubeSystemUid;
   const acts = isActing(object);
-  const stop = acts ? stopLine(object) : undefined;
+  const moved = acts ? movedTo(object.metadata.annotations?.[FROZEN], statedDestinationOf(object)) : undefined;
+  // to stop it would stop another cluster
+  const stop = acts && moved === undefined ? stopLine(object) : undefined;
   return Object.entries(known).map(([key, mark]) => {
     const own =
       (cluster !== undefined && isHoldKeyOf(key, cluster)) ||
@@ -201,6 +207,7 @@ function holdsOn(object: KubeObject, { note }: Place, target: Target): Found['ho
       own,
       ...(other !== undefined && { cluster: other }),
       ...(acts && { acts }),
+      ...(moved !== undefined && { movedTo: moved }),
       ...(stop !== undefined && { stop }),
       ...(own && { command: forEarlierCluster(commandFor(object, note, target.name, mark.for), other, target.name) }),
     };

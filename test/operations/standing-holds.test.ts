@@ -217,3 +217,16 @@ it.each([
     expect.stringContaining(`end-protection --target ${target} --param argocdNamespace=ns`),
   ]);
 });
+
+it('an Application that has failed over since its freeze gets no command that would stop it there', async () => {
+  const annotations = { 'drctl/freeze': JSON.stringify({ by: 'east/freeze', to: 'east' }) };
+  const moved = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'Application',
+    metadata: { name: 'shop', namespace: 'argocd', annotations },
+    spec: { destination: { name: 'west' }, syncPolicy: { automated: {} } },
+  };
+  const { holds } = await lookAt(stillWorld({ objects: [moved] }));
+  expect(holds).toMatchObject([{ acts: true, movedTo: 'west' }]);
+  expect(holds[0]).not.toHaveProperty('stop');
+});

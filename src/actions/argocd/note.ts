@@ -1,5 +1,7 @@
+import type { Destination } from '../../inventory/argocd-destination.ts';
 import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
+import { clusterLabelOf } from './clusters.ts';
 
 /** What drctl took away, as JSON. */
 export const FROZEN = HOLD_NOTES.freeze;
@@ -29,4 +31,10 @@ export function noteOf(text: string): FreezeNote {
     ...(typeof by === 'string' && { by }),
     ...(typeof to === 'string' && { to }),
   };
+}
+
+/** The cluster to which somebody has pointed an Application since its freeze, as in a failover. Undefined where it is the same, or the note does not say. */
+export function movedTo(note: string | undefined, now: Destination): string | undefined {
+  const { to } = noteOf(note ?? '');
+  return to === undefined || to === clusterLabelOf(now) ? undefined : clusterLabelOf(now);
 }

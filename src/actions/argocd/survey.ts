@@ -21,7 +21,7 @@ import {
 } from './comparison.ts';
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
-import { FROZEN, noteOf } from './note.ts';
+import { FROZEN, movedTo, noteOf } from './note.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, type Surroundings, trackedBy } from './parents.ts';
 import { setsAhead, type SetsAhead } from './sets-ahead.ts';
 
@@ -162,13 +162,13 @@ export async function isInstalled(world: ReadWorld, { endpoint }: Situation): Pr
 
 /**
  * Looks at everything that could act on what is in scope: the Applications, those above them, and who makes them. `marks` are those that
- * objects of the target's cluster have, as `argoMarkOf` gives them.
+ * objects of the target's cluster have, as `argoMarkOf` gives them. Only a freeze gives them.
  */
 export async function surveyArgo(
   kube: KubeReader,
   scope: ScopeInput,
   situation: Situation,
-  marks: readonly string[] = [],
+  marks?: readonly string[],
 ): Promise<ArgoSurvey> {
   const namespace = scope.argocdNamespace;
   const [objects, { sets, moreSets, applications: controller }] = await Promise.all([
@@ -176,7 +176,7 @@ export async function surveyArgo(
     controllersIn(kube, namespace, situation),
   ]);
   const named = objects.map((object): Named => ({ object, name: nameOf(object, namespace) }));
-  const seenHere = named.filter(({ name }) => marks.includes(`Application ${name}`));
+  const seenHere = named.filter(({ name }) => marks?.includes(`Application ${name}`));
   const whose = judgeOf(
     objects.map(statedDestinationOf),
     seenHere.map(({ object }) => statedDestinationOf(object)),
@@ -187,7 +187,9 @@ export async function surveyArgo(
   const setNames = generators.map(({ metadata }) => metadata.name);
   const inScope = all.filter((one) => isMeant(one, scope));
   const isOurs = (one: ApplicationFacts): boolean =>
-    scope.applications !== undefined || one.cluster === 'own' || one.holders?.ours === true;
+    scope.applications !== undefined ||
+    one.cluster === 'own' ||
+    (one.holders?.ours === true && !(marks && one.acts && movedTo(one.frozen, one.to)));
   const chosen = inScope.filter(isOurs);
   const ahead = setsAhead(generators, all, whose, { ...situation, isWhole: scope.all === true });
   const meant = withParents(chosen, all);

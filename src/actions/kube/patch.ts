@@ -13,7 +13,7 @@ import { onEitherCluster } from '../scopes.ts';
 import { partOf, sameForServer } from './compare.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, objectShape, refOf } from './object-ref.ts';
-import { askAboutOthers, askAboutStop, servedBy } from './shared-deployers.ts';
+import { askAboutOthers, askAboutShared, servedBy, steeredBy } from './shared-deployers.ts';
 import { showKindOf } from '../next.ts';
 import { refusalOfRelease } from './held-here.ts';
 
@@ -38,7 +38,7 @@ interface Seen {
   readonly isSame?: boolean;
   /** The API server says that it would not take the patch. */
   readonly refused?: string;
-  /** Where it is to stop a program of Argo CD: the destinations of the Applications. */
+  /** Where it is to stop a program of Argo CD, or to change a set or a project: the destinations of their Applications. */
   readonly served?: readonly Destination[];
 }
 
@@ -64,7 +64,8 @@ export const kubePatch = defineAction<ReadWorld, Input, Seen>({
     const live = await kube.get(kubeNameOf(given));
     if (!live) return {};
     const stops = numberAt(given.patch, 'spec', 'replicas') === 0 && numberAt(live, 'spec', 'replicas') !== 0;
-    return { live, ...(await tryPatch(given, live, kube)), ...(stops && { served: await servedBy(live, kube) }) };
+    const served = 'spec' in given.patch ? await (stops ? servedBy : steeredBy)(live, kube) : [];
+    return { live, ...(await tryPatch(given, live, kube)), served };
   },
   plan,
 });
@@ -111,7 +112,7 @@ function plan(given: Input, { live, written, isSame, refused, served = [] }: See
     heldElsewhere(live, patched, situation) ??
     refusalOfRelease(live, patched) ??
     askAboutOthers(live, given.patch, situation) ??
-    askAboutStop(live, served, situation);
+    askAboutShared(live, served, situation);
   if (held) return held;
   const change = orRefusal(() =>
     patchObject({

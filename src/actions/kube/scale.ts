@@ -8,7 +8,7 @@ import { scaleObject } from '../../changes/index.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { heldElsewhere } from './held-elsewhere.ts';
 import { kubeNameOf, refOf } from './object-ref.ts';
-import { askAboutStop, servedBy } from './shared-deployers.ts';
+import { askAboutShared, servedBy } from './shared-deployers.ts';
 import { showKindOf } from '../next.ts';
 
 const input = z.strictObject({
@@ -55,7 +55,7 @@ function plan(given: Input, { live, served = [] }: Seen, situation: Situation): 
   if (replicas === given.replicas || (given.orMore && replicas > given.replicas))
     return { effect: 'satisfied', because: `${label} has ${replicas} replicas` };
   const held = heldElsewhere(live, { ...live, spec: { replicas: given.replicas } }, situation);
-  const stop = held ?? askAboutStop(live, served, situation);
+  const stop = held ?? askAboutShared(live, served, situation);
   if (stop) return stop;
   const change = scaleObject({
     object: refOf(given, endpoint, live.metadata.uid),

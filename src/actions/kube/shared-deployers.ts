@@ -61,8 +61,22 @@ export async function servedBy(live: KubeObject, kube: KubeReader): Promise<read
   return (await ifSeen(kube.facts(ARGO_API, 'Application', {}, statedDestinationOf))) ?? [];
 }
 
-/** Asks before such a program loses its last pod, with the count of what it does for other clusters. */
-export function askAboutStop(
+/** Where `live` is an ApplicationSet or an AppProject: the destinations of its Applications, as far as they can be read. */
+export async function steeredBy(live: KubeObject, kube: KubeReader): Promise<readonly Destination[]> {
+  const { kind, apiVersion, metadata } = live;
+  if (!apiVersion.startsWith('argoproj.io/') || !STEERING.has(kind)) return [];
+  const isBelow = (one: KubeObject): boolean =>
+    kind === 'AppProject'
+      ? fieldOf(one, 'spec', 'project') === metadata.name
+      : (one.metadata.ownerReferences ?? []).some(({ uid }) => uid === metadata.uid);
+  const found = kube.facts(ARGO_API, 'Application', {}, (one) => (isBelow(one) ? [statedDestinationOf(one)] : []));
+  return (await ifSeen(found))?.flat() ?? [];
+}
+
+const STEERING: ReadonlySet<string> = new Set(['ApplicationSet', 'AppProject']);
+
+/** Asks before such a program loses its last pod, or such an object changes, with the count of what it does for other clusters. */
+export function askAboutShared(
   live: KubeObject,
   served: readonly Destination[],
   situation: Situation,
@@ -74,7 +88,9 @@ export function askAboutStop(
   const whom = others.every((to) => whose(to) === 'other')
     ? counted(clusters.length, 'other cluster')
     : `${counted(clusters.length, 'cluster')} that drctl does not know as this one`;
-  const because = `stop ${live.metadata.name}, a program of Argo CD? It also serves ${counted(others.length, 'Application')} of ${whom}`;
+  const { kind, metadata } = live;
+  const act = STEERING.has(kind) ? `change ${kind} ${metadata.name}` : `stop ${metadata.name}, a program of Argo CD`;
+  const because = `${act}? It also serves ${counted(others.length, 'Application')} of ${whom}`;
   return asking(live, clusters, because, situation);
 }
 

@@ -7,7 +7,7 @@ import { stopSet } from '../members.ts';
 import { appliedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
-import { askAboutStop, servedBy } from './shared-deployers.ts';
+import { askAboutShared, servedBy } from './shared-deployers.ts';
 
 const input = z.strictObject({
   namespace: z.string().min(1).describe('Where they live'),
@@ -71,7 +71,7 @@ function plan({ namespace }: Input, { found }: Seen, situation: Situation): Plan
     return { effect: 'satisfied', because: `none of ${names} runs`, ...mindOf(appliedAgain(stopped)) };
   }
   const [shared] = found.flatMap(({ name, live, served = [] }) =>
-    live && items.some(({ key }) => key === name) ? (askAboutStop(live, served, situation) ?? []) : [],
+    live && items.some(({ key }) => key === name) ? (askAboutShared(live, served, situation) ?? []) : [],
   );
   return (
     shared ?? { effect: 'changes', items, because: `${items.length} of ${found.length} Deployments run: ${names}` }

@@ -137,11 +137,12 @@ function withHead(head: string, commands: readonly string[], width: number): str
 
 /** A row for each kind. What somebody has started again comes first; who else stopped something is named beside it. */
 function rowsOf(held: readonly StandingHold[], width: number): string[] {
-  const rows = held.map(({ object, by, own, acts, cluster }) => {
+  const rows = held.map(({ object, by, own, acts, cluster, movedTo }) => {
     const [kind = '', name = ''] = object.split(' ');
     const whose = !own ? `by ${by}` : cluster === undefined ? '' : `for cluster ${cluster}, by a target of this name`;
     const paused = OPERATORS.some((one) => one.kind === kind) ? 'its operator is paused' : '';
-    return { kind, name, note: acts ? 'runs again: somebody has started it' : `${paused} ${whose}`.trim() };
+    const again = movedTo === undefined ? 'somebody has started it' : `somebody has pointed it at cluster ${movedTo}`;
+    return { kind, name, note: acts ? `runs again: ${again}` : `${paused} ${whose}`.trim() };
   });
   const alike = [...Map.groupBy(rows, ({ kind, note }) => `${kind} ${note}`).values()];
   return columns(

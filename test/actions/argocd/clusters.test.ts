@@ -272,6 +272,15 @@ it('argocd/freeze stops a parent that lists nothing, on a hub that is registered
   expect(hub.acting).toEqual([]);
 });
 
+it('a second freeze leaves an Application on that has failed over to another cluster since the first', async () => {
+  const hub = new Hub(app('shop', { server: EAST }), app('tools', { server: EAST }));
+  await hub.carryOut('freeze', ALL, of('east'));
+  const frozen = hub.find('shop');
+  hub.objects[hub.objects.indexOf(frozen)] = { ...frozen, spec: app('shop', { server: WEST })['spec'] };
+  await hub.carryOut('freeze', ALL, of('east'));
+  expect(hub.acting).toEqual(['shop']);
+});
+
 it('takes a sync away that waits for a controller which does not run', async () => {
   const operation = { initiatedBy: { automated: true }, sync: { prune: true } };
   const hub = new Hub({ ...app('shop'), operation });

@@ -93,3 +93,28 @@ it('kube/apply asks once about all Applications of other clusters that it would 
     guards: [{ object: 'west' }, { object: 'north' }],
   });
 });
+
+it.each(['ApplicationSet', 'AppProject'])(
+  'kube/patch asks before it changes an %s of several clusters',
+  async (kind) => {
+    const above = make(`argoproj.io/v1alpha1 ${kind} argocd/shops`, { spec: {} });
+    const below = (name: string, server: string) =>
+      make(`argoproj.io/v1alpha1 Application argocd/${name}`, {
+        owners: [above],
+        spec: { project: 'shops', destination: { server } },
+      });
+    const input = {
+      apiVersion: above.apiVersion,
+      kind,
+      namespace: 'argocd',
+      name: 'shops',
+      patch: { spec: { a: 1 } },
+      expect: 'false',
+    };
+    const own = [above, below('own', 'https://kubernetes.default.svc'), WEST];
+    expect((await planIn(kubePatch, input, { objects: own })).effect).toBe('changes');
+    expect(
+      blockedBecause(await planIn(kubePatch, input, { objects: [...own, below('far', 'https://west.example')] })),
+    ).toContain(`change ${kind} shops? It also serves 1 Application of 1 other cluster`);
+  },
+);
