@@ -110,6 +110,9 @@ export interface HoldFields {
   readonly after: Readonly<Record<string, Json>>;
 }
 
+/** A situation, and what a freeze adds to its marks. */
+export type Holding = Situation & Pick<HoldMark, 'knownAs'>;
+
 /** The door adds run and time: no plan can know them. */
 const WRITTEN: Hole = { $knownAfter: 'it is written' };
 
@@ -118,8 +121,8 @@ const WRITTEN: Hole = { $knownAfter: 'it is written' };
  * what it must check. So a mark that is written again keeps its namespaces. It notes the earlier times too, unless this run
  * is about a later incident of all these namespaces.
  */
-export function holdFields(annotations: Annotations, situation: Situation): HoldFields {
-  const { cluster, address, beside, named = [], impactAt } = situation;
+export function holdFields(annotations: Annotations, situation: Holding): HoldFields {
+  const { cluster, address, beside, named = [], knownAs = [], impactAt } = situation;
   const about = aboutOf(situation);
   if (!cluster) return { patch: {}, before: {}, after: {} };
   const key = keyOf(cluster.uid, situation);
@@ -132,6 +135,7 @@ export function holdFields(annotations: Annotations, situation: Situation): Hold
     ...(beside !== undefined && { beside }),
     ...(about !== undefined && { for: about }),
     ...(all.some((one) => one !== about) && { forAll: all }),
+    ...(knownAs.length > 0 && { knownAs }),
     ...(impactAt !== undefined && { since: impactAt }),
     ...(old && !isOver && { earlier: firstStopOf(old) }),
   };
@@ -238,7 +242,7 @@ export function joinHold(
   object: KnownObject,
   annotations: Annotations,
   { others }: Holders,
-  situation: Situation,
+  situation: Holding,
 ): Change {
   const { patch, before, after } = holdFields(annotations, situation);
   const isMarked = Object.keys(holdMarksIn(annotations)).length > 0;

@@ -15,6 +15,11 @@ export function statedDestinationOf(object: unknown): Destination {
   return { ...(server && { server }), ...(name && { name }) };
 }
 
+/** How a person, and a guard, name the cluster of a destination. */
+export function clusterLabelOf({ server, name }: Destination): string {
+  return name ?? server ?? 'in-cluster';
+}
+
 const IN_CLUSTER = /^https:\/\/kubernetes\.default(?:\.svc(?:\.cluster\.local)?)?$/;
 
 /** The cluster on which Argo CD itself runs. */

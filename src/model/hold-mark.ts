@@ -47,6 +47,8 @@ export interface HoldMark {
   readonly for?: string;
   /** The namespaces that the steps of the run name, where `for` is not all of them. Whoever lets go checks them all. */
   readonly forAll?: readonly string[];
+  /** Of a freeze: the names and addresses by which Argo CD knows the cluster of this mark, as far as drctl or a person could tell. */
+  readonly knownAs?: readonly string[];
   /** RFC 3339: the incident start of that run. A later run without `--incident-start` uses this one. */
   readonly since?: string;
   /** `at` and `since` of the first mark that this one has replaced. Nobody knows whether that was the same incident. */
@@ -174,7 +176,7 @@ function isTakenAway([key, value]: readonly [string, Json]): boolean {
 
 /** Of a mark, and of a note that an older drctl has left without one. */
 export function holdMarkOf(text: string): HoldMark {
-  const { by, run, at, beside, for: namespace, forAll, since, earlier, released } = objectOf(text);
+  const { by, run, at, beside, for: namespace, forAll, knownAs, since, earlier, released } = objectOf(text);
   return {
     by: typeof by === 'string' ? by : 'unknown',
     ...(typeof run === 'string' && { run }),
@@ -182,6 +184,7 @@ export function holdMarkOf(text: string): HoldMark {
     ...(typeof beside === 'string' && { beside }),
     ...(typeof namespace === 'string' && { for: namespace }),
     ...(Array.isArray(forAll) && { forAll: forAll.filter((one) => typeof one === 'string') }),
+    ...(Array.isArray(knownAs) && { knownAs: knownAs.filter((one) => typeof one === 'string') }),
     ...(isJsonObject(earlier) && { earlier: timesOf(earlier) }),
     ...(released === true && { released }),
   };

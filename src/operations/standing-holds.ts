@@ -1,5 +1,5 @@
-import { FROZEN, movedTo } from '../actions/argocd/note.ts';
-import { statedDestinationOf } from '../inventory/argocd-destination.ts';
+import { FROZEN, movedTo } from '../inventory/freeze-note.ts';
+import { isInCluster, isKnownAs, statedDestinationOf } from '../inventory/argocd-destination.ts';
 import { isActing, stopLine } from '../inventory/acting.ts';
 import { numberAt, textsAt } from '../inventory/fields.ts';
 import { FLUX_DEPLOYERS, servedOf } from '../inventory/flux.ts';
@@ -18,7 +18,7 @@ import {
 import { groupOf } from '../model/object-ref.ts';
 import { inContext } from '../model/in-context.ts';
 import { commandLine, quoted } from '../model/quote.ts';
-import type { Target } from '../model/target.ts';
+import { ownClusterOf, type Target } from '../model/target.ts';
 import type { KubeObject, KubeReader } from '../ports/read-world.ts';
 import { type TaggedDisks, taggedDisks } from './tagged-disks.ts';
 import { type Home, homeFlags, homeOf } from './tool-homes.ts';
@@ -191,7 +191,9 @@ function holdsOn(object: KubeObject, { note }: Place, target: Target): Found['ho
   const known = Object.keys(marks).length > 0 ? marks : { '': holdMarkOf(annotations[note] ?? '') };
   const cluster = target.pinned?.cluster.kubeSystemUid;
   const acts = isActing(object);
-  const moved = acts ? movedTo(object.metadata.annotations?.[FROZEN], statedDestinationOf(object)) : undefined;
+  const [to, own] = [statedDestinationOf(object), ownClusterOf(target)];
+  const isHere = isInCluster(to) ? own?.hasArgocd !== false : isKnownAs(to, own);
+  const moved = acts && !isHere ? movedTo(annotations[FROZEN], to) : undefined;
   // to stop it would stop another cluster
   const stop = acts && moved === undefined ? stopLine(object) : undefined;
   return Object.entries(known).map(([key, mark]) => {

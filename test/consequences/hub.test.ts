@@ -206,12 +206,17 @@ describe('a mark on a kept claim of this cluster, while its Application is delet
     return { ...made, metadata: { ...made.metadata, annotations } };
   };
   const tools = (destination: JsonObject) => make(`${ARGO} Application argocd/tools`, { spec: { destination } });
-  const frozen = (to: string) => ({ 'holder.drctl/aaaaaaaa': '{}', 'drctl/freeze': JSON.stringify({ to }) });
+  const frozen = (to: string, by = 'aaaaaaaa') => ({ [`holder.drctl/${by}`]: JSON.stringify({ knownAs: [to] }) });
 
   test.each([
     ['counts where the address is that of the target', [shop({ server: EAST })], []],
     ['counts where the hub knows one spoke, by a name', [shop({ name: 'west' })], []],
     ['counts where a freeze has asked', [shop({ server: 'https://b' }, frozen('https://b'))], []],
+    [
+      'is in doubt where another cluster has frozen it',
+      [shop({ server: 'https://b' }, frozen('https://b', 'bbbbbbbb'))],
+      PERHAPS,
+    ],
     ['is in doubt against another address', [shop({ server: 'https://b' })], PERHAPS],
     ['is in doubt where it has moved since', [shop({ server: 'https://b' }, frozen(EAST))], PERHAPS],
     ['is in doubt where another destination is the target', [shop({ name: 'west' }), tools({ server: EAST })], PERHAPS],

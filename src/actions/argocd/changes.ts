@@ -3,10 +3,10 @@ import type { Change } from '../../model/change.ts';
 import { UNFREEZING } from '../../model/hold-mark.ts';
 import type { Json } from '../../model/json.ts';
 import type { Situation } from '../../model/action.ts';
-import { holdFields, type KnownObject, releaseFields } from '../holding.ts';
-import { clusterLabelOf } from './clusters.ts';
+import { holdFields, type Holding, type KnownObject, releaseFields } from '../holding.ts';
+import { clusterLabelOf } from '../../inventory/argocd-destination.ts';
 import type { ControllerFacts } from './controllers.ts';
-import { FROZEN } from './note.ts';
+import { FROZEN } from '../../inventory/freeze-note.ts';
 import { ARGO_API, type ApplicationFacts, isCascading, REFRESH } from './survey.ts';
 
 type At = Situation['endpoint'];
@@ -15,7 +15,7 @@ type At = Situation['endpoint'];
  * Auto-sync removed, what it was noted on the object, and Argo CD asked to look at once: when it has, it has seen that it may
  * not. The request itself is no part of what was before and after: Argo CD takes it away.
  */
-export function takeAutomation(one: ApplicationFacts, situation: Situation): Change {
+export function takeAutomation(one: ApplicationFacts, situation: Holding): Change {
   const automated: Json = one.automated ?? null;
   const note = JSON.stringify({ automated, by: situation.address, to: clusterLabelOf(one.to) });
   const hold = holdFields(one.annotations, situation);
@@ -91,7 +91,7 @@ export function keepResources(one: ApplicationFacts, endpoint: At): Change {
   });
 }
 
-export function stopSets(one: ControllerFacts, situation: Situation): Change {
+export function stopSets(one: ControllerFacts, situation: Holding): Change {
   const note = JSON.stringify({ replicas: one.replicas, by: situation.address });
   const hold = holdFields(one.annotations, situation);
   return patchObject({

@@ -5,7 +5,7 @@ import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import { dropNote, endPause, pauseController } from './changes.ts';
 import type { ControllerFacts } from './controllers.ts';
-import { noteOf } from './note.ts';
+import { noteOf } from '../../inventory/freeze-note.ts';
 import type { Doubt } from './shared.ts';
 import { type ApplicationFacts, type ArgoSurvey, withParents } from './survey.ts';
 

@@ -1,15 +1,16 @@
-import { type Destination, isInCluster, isKnownAs, plainServer } from '../../inventory/argocd-destination.ts';
+import {
+  clusterLabelOf,
+  type Destination,
+  isInCluster,
+  isKnownAs,
+  plainServer,
+} from '../../inventory/argocd-destination.ts';
 import { digestOf } from '../../model/digest.ts';
 import { isOverridden, type Guard, type Situation } from '../../model/action.ts';
 import type { OwnCluster } from '../../model/target.ts';
 
 /** `unknown`: Argo CD keeps in its cluster Secrets what a name stands for, and drctl asks for no right to read those. */
 export type Whose = 'own' | 'other' | 'unknown';
-
-/** How a person, and a guard, name the cluster of a destination. */
-export function clusterLabelOf({ server, name }: Destination): string {
-  return name ?? server ?? 'in-cluster';
-}
 
 /**
  * Tells for each destination whether it is the target's own cluster. Argo CD mostly knows a cluster by one server and one name: so
@@ -39,6 +40,12 @@ export function judgeOf(
     if (mayLeadHome(one)) return 'unknown';
     return told[one.name === undefined ? 'server' : 'name'] && !marked.has(clusterLabelOf(one)) ? 'other' : 'unknown';
   };
+}
+
+/** The names and addresses of these destinations that are the target's, apart from `in-cluster`. */
+export function ownNames(all: readonly { readonly to: Destination; readonly cluster: Whose }[]): string[] {
+  const own = all.filter(({ to, cluster }) => cluster === 'own' && !isInCluster(to));
+  return [...new Set(own.map(({ to }) => clusterLabelOf(to)))].toSorted();
 }
 
 /** Overridden, it says: this is the target's cluster. */

@@ -3,7 +3,7 @@ import type { Situation } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { operatorOver } from '../applied-again.ts';
 import { type Holders, holdersOf } from '../holding.ts';
-import { FROZEN, noteOf } from './note.ts';
+import { FROZEN, noteOf } from '../../inventory/freeze-note.ts';
 import { fluxParentOf } from './parents.ts';
 
 export interface ControllerFacts {

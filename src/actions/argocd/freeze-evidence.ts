@@ -1,5 +1,5 @@
 import type { Evidence } from '../../model/question.ts';
-import { clusterLabelOf } from './clusters.ts';
+import { clusterLabelOf } from '../../inventory/argocd-destination.ts';
 import { isLeftRunning } from './serving-hooks.ts';
 import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 

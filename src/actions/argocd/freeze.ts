@@ -9,7 +9,7 @@ import { appliedAgain, operatedAgain } from '../applied-again.ts';
 import { mindOf } from '../minds.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
-import { joinHold } from '../holding.ts';
+import { type Holding, joinHold } from '../holding.ts';
 import {
   applicationRef,
   controllerRef,
@@ -19,11 +19,13 @@ import {
   stopSets,
   takeAutomation,
 } from './changes.ts';
+import { ownNames } from './clusters.ts';
+import { nothingMeant } from './nothing-meant.ts';
 import { waitFor } from './freeze-waits.ts';
 import { type Pause, pauseFor, staleNoteItem, WAITS_FOR_PAUSE } from './circle.ts';
 import { evidenceOf, frozenText } from './freeze-evidence.ts';
 import { BY_LABEL, deployerMarksOf, writerMarkOf } from './parents.ts';
-import { allGone, cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
+import { cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
@@ -46,7 +48,6 @@ import {
   scopeInput,
   surveyArgo,
 } from './survey.ts';
-import { IF_ARGOCD_IS_GONE, SEE_APPLICATIONS } from '../next.ts';
 import { actingAtHome, type OtherArgocd, withOtherArgocd } from './own-argocd.ts';
 import { straySetsText } from './stray-sets.ts';
 
@@ -142,7 +143,10 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
   const named = namedElsewhere(survey, situation);
-  const { items, asking, sets } = itemsOf(survey, { shared, named }, pause, situation);
+  const { items, asking, sets } = itemsOf(survey, { shared, named }, pause, {
+    ...situation,
+    knownAs: ownNames(survey.all),
+  });
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   const doubts = only ? [] : doubtsOf(survey, named ?? (sets && shared) ?? pause?.doubt, situation);
   const asked = doubts.map(({ because }) => because).join('; ');
@@ -190,7 +194,7 @@ function itemsOf(
   survey: ArgoSurvey,
   { shared, named }: Record<'shared' | 'named', Doubt | undefined>,
   pause: Pause | undefined,
-  situation: Situation,
+  situation: Holding,
 ) {
   const stop = pause?.stop;
   const sets = setItem(survey, shared?.because ?? (stop?.holdsSets ? WAITS_FOR_PAUSE : undefined), situation);
@@ -265,34 +269,6 @@ function doubtsOf(survey: ArgoSurvey, shared: Doubt | undefined, situation: Situ
   return all.find(({ length }) => length > 0) ?? [];
 }
 
-/** An Argo CD that runs and has no Application at all deploys nothing; any other answer may be a look at the wrong place. */
-function nothingMeant(
-  { all: everything, argocdNamespace }: Input,
-  survey: ArgoSurvey,
-  elsewhere: readonly string[],
-  situation: Situation,
-): Planned {
-  const { all, controllerRuns } = survey;
-  const makers = [setsLeft(survey), parentsLeft(survey)].flatMap((text) => (text === undefined ? [] : `. ${text}`));
-  if (everything && all.length === 0 && controllerRuns)
-    return {
-      effect: 'satisfied',
-      because: `Argo CD in namespace ${argocdNamespace} has no Application`,
-      ...strangersLeft(elsewhere),
-    };
-  const gone = allGone(all, situation);
-  if (gone) return gone;
-  const none = `namespace ${argocdNamespace} has no Application, and no application controller runs there: is Argo CD in another one?`;
-  return {
-    effect: 'blocked',
-    because:
-      all.length === 0
-        ? none
-        : `this step selects no Application, of ${all.length} in all: nothing would be stopped${makers.join('')}`,
-    next: [SEE_APPLICATIONS, ...(all.length === 0 ? [IF_ARGOCD_IS_GONE] : [])],
-  };
-}
-
 interface WaitsFor {
   readonly key: string;
   readonly because: string;
@@ -320,7 +296,7 @@ function keyOf(application: string): string {
 function setItem(
   { applications, sets, emptySets, healers }: ArgoSurvey,
   wait: string | undefined,
-  situation: Situation,
+  situation: Holding,
 ): Item | undefined {
   if (!sets || !(emptySets.length > 0 || applications.some(({ set }) => set !== undefined))) return undefined;
   const key = `Deployment ${sets.name}`;
@@ -344,7 +320,7 @@ function applicationItem(
   one: ApplicationFacts,
   survey: ArgoSurvey,
   held: string | undefined,
-  situation: Situation,
+  situation: Holding,
 ): Item | undefined {
   const { controllerRuns, all, keepers } = survey;
   const { endpoint } = situation;
@@ -371,7 +347,7 @@ function applicationItem(
 }
 
 /** It is frozen already: perhaps by another cluster, which may unfreeze it. */
-function stayFrozen(one: ApplicationFacts, situation: Situation): Change[] {
+function stayFrozen(one: ApplicationFacts, situation: Holding): Change[] {
   const { holders, annotations } = one;
   if (!holders || holders.joined) return [];
   return situation.cluster ? [joinHold(applicationRef(one, situation.endpoint), annotations, holders, situation)] : [];

@@ -57,13 +57,13 @@ export function parentsOf(
   return [...new Set(found)].flatMap((one) => (one !== undefined && one !== name && names.has(one) ? [one] : []));
 }
 
-/** It lists an Application, or nothing. One that lists nothing and surely deploys to another cluster counts only if it deploys into the child's namespace. */
+/** It lists an Application, or nothing. One that lists nothing and surely deploys to another cluster does not count if it names a namespace of its own. */
 function mayMake(parent: KubeObject, child: KubeObject, whose: Surroundings['whose']): boolean {
   const listed = listAt(parent, 'status', 'resources');
   if (listed.length > 0) return listed.some((one) => textAt(one, 'kind') === 'Application');
   if (!deploysElsewhere(parent) || whose(statedDestinationOf(parent)) !== 'other') return true;
   // a hub may be registered under its own address
-  return textAt(parent, 'spec', 'destination', 'namespace') === child.metadata.namespace;
+  return [undefined, 'default', child.metadata.namespace].includes(textAt(parent, 'spec', 'destination', 'namespace'));
 }
 
 /** Argo CD may track by any label. */

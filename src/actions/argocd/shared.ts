@@ -1,9 +1,9 @@
-import { isInCluster } from '../../inventory/argocd-destination.ts';
+import { clusterLabelOf, isInCluster } from '../../inventory/argocd-destination.ts';
 import { type Guard, isOverridden, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import { firstStopOf, holdMarksIn } from '../../model/hold-mark.ts';
-import { clusterGuard, clusterLabelOf } from './clusters.ts';
+import { clusterGuard } from './clusters.ts';
 import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 
 /** Something that a freeze may not decide by itself: what it would stop beyond the target's cluster. */

@@ -21,7 +21,7 @@ import {
 } from './comparison.ts';
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
-import { FROZEN, movedTo, noteOf } from './note.ts';
+import { FROZEN, movedTo, noteOf } from '../../inventory/freeze-note.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, type Surroundings, trackedBy } from './parents.ts';
 import { setsAhead, type SetsAhead } from './sets-ahead.ts';
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { lastAppliedOf } from '../../inventory/deployed.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
-import { noteOf } from './note.ts';
+import { noteOf } from '../../inventory/freeze-note.ts';
 import type { ApplicationFacts } from './survey.ts';
 import { isOursAlone, lookHint, prunes, type Reason, reasonOf, STATEFUL } from './unfreeze-reasons.ts';
 

@@ -4,7 +4,7 @@ import { letGo } from '../holding.ts';
 import { applicationRef, controllerRef, giveAutomationBack, lookAgain, startSets } from './changes.ts';
 import { staleNoteItem } from './circle.ts';
 import type { ControllerFacts } from './controllers.ts';
-import { noteOf } from './note.ts';
+import { noteOf } from '../../inventory/freeze-note.ts';
 import { isComparedSinceFreeze, isFresh, requestsOf } from './requests.ts';
 import { type ApplicationFacts, type ArgoSurvey, REFRESH, SKIP_RECONCILE } from './survey.ts';
 import { isOursAlone, type Reason, standstillOf } from './unfreeze-reasons.ts';

@@ -1,15 +1,14 @@
-import { isInCluster } from '../../inventory/argocd-destination.ts';
+import { clusterLabelOf, isInCluster } from '../../inventory/argocd-destination.ts';
 import type { Guard, Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import { holdMarksIn, isHoldKeyOf, namespacesOfMark } from '../../model/hold-mark.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { knownKind } from '../../model/kube-kinds.ts';
 import { commandLine } from '../../model/quote.ts';
-import { type FreezeNote, FROZEN, noteOf } from './note.ts';
+import { type FreezeNote, FROZEN, noteOf } from '../../inventory/freeze-note.ts';
 import { type ApplicationFacts, type ArgoSurvey, REFRESH } from './survey.ts';
 import { showLine } from '../next.ts';
 import { tooEarlyFor, type Unfinished } from '../unfinished.ts';
-import { clusterLabelOf } from './clusters.ts';
 
 /** Kinds whose pruning is the loss of data, or of what holds it together. */
 export const STATEFUL: ReadonlySet<string> = new Set([

@@ -12,7 +12,7 @@ import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
 import { deployersElsewhere } from '../elsewhere.ts';
 import { mindOf } from '../minds.ts';
-import { noteOf } from './note.ts';
+import { noteOf } from '../../inventory/freeze-note.ts';
 import { argoMarkOf, BY_LABEL, labelMarkOf } from './parents.ts';
 import { withoutStillNeeded } from './still-needed.ts';
 import {

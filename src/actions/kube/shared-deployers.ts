@@ -1,4 +1,4 @@
-import { type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
+import { clusterLabelOf, type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import { FLUX_DEPLOYERS } from '../../inventory/flux.ts';
 import { ifSeen } from '../../inventory/unless-forbidden.ts';
@@ -7,7 +7,7 @@ import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { Json, JsonObject } from '../../model/json.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
-import { clusterLabelOf, judgeOf } from '../argocd/clusters.ts';
+import { judgeOf } from '../argocd/clusters.ts';
 import { ARGO_API, SKIP_RECONCILE } from '../argocd/survey.ts';
 
 type Asked = Extract<Planned, { effect: 'blocked' }>;
@@ -22,13 +22,18 @@ export function askAboutOthers(live: KubeObject, patch: JsonObject, situation: S
   }
   if (kind !== 'Application' || !apiVersion.startsWith('argoproj.io/') || !steers(patch)) return undefined;
   const [before, after] = [statedDestinationOf(live), statedDestinationOf(patch)];
-  const places = (after.server ?? after.name) === undefined ? [before] : [before, after];
+  const places = (after.server ?? after.name) === undefined ? [before] : [after, before];
   const judged = places.map((one) => ({ to: one, whose: judgeOf([one], [], situation)(one) }));
   const { to, whose } = judged.find((one) => one.whose !== 'own') ?? {};
   if (!to) return undefined;
   const which = whose === 'other' ? 'another cluster' : 'which may be another cluster';
-  const because = `Application ${metadata.name} ${to === before ? 'deploys' : 'is to deploy'} to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
-  return asking(live, { ...to }, because, situation);
+  const because = `Application ${metadata.name} ${clusterLabelOf(to) === clusterLabelOf(before) ? 'deploys' : 'is to deploy'} to "${clusterLabelOf(to)}", ${which}. Change it all the same?`;
+  return asking(
+    live,
+    places.map((one) => ({ ...one })),
+    because,
+    situation,
+  );
 }
 
 /** The same for several writes, as one question. Each is what is there, and what is written over it. */

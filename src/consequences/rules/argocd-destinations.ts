@@ -2,7 +2,7 @@ import { deploysElsewhere, isKnownAs, statedDestinationOf } from '../../inventor
 import { marksOf } from '../../inventory/argocd-marks.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
-import { HOLD_NOTES, isHoldKeyOf } from '../../model/hold-mark.ts';
+import { holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
 
@@ -11,7 +11,7 @@ interface Spokes {
   readonly all: ReadonlySet<string>;
   /** An object of the target has the mark of an Application for these. */
   readonly marked: ReadonlySet<string>;
-  /** The target's own, by its address, or because drctl has frozen an Application there for this cluster. */
+  /** A freeze that still stands has taken these for the target's own. */
   readonly own: ReadonlySet<string>;
 }
 
@@ -47,7 +47,8 @@ export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
 function spokesIn(asked: Thing, view: ClusterView): Spokes {
   const known = SPOKES.get(view);
   if (known) return known;
-  const all = [asked, ...view.ofKind('argoproj.io', 'Application')].filter(({ object }) => deploysElsewhere(object));
+  const applications = [asked, ...view.ofKind('argoproj.io', 'Application')];
+  const all = applications.filter(({ object }) => deploysElsewhere(object));
   const marks = new Set(
     (all.length === 0 ? [] : view.all())
       // a restore copies the marks of another cluster
@@ -58,20 +59,18 @@ function spokesIn(asked: Thing, view: ClusterView): Spokes {
   const spokes = {
     all: placesOf(all),
     marked: placesOf(all.filter(({ object }) => marksOf(object).some((mark) => marks.has(mark)))),
-    own: placesOf(
-      all.filter((one) => isKnownAs(statedDestinationOf(one.object), view.cluster) || isFrozenHere(one, view)),
-    ),
+    own: new Set(confirmedIn([...applications, ...view.ofKind('apps', 'Deployment')], view)),
   };
   SPOKES.set(view, spokes);
   return spokes;
 }
 
-/** A freeze asks a person about a destination that it does not know. Its note says which one that was. */
-function isFrozenHere(application: Thing, { cluster }: ClusterView): boolean {
-  const { annotations = {} } = application.object.metadata;
-  return (
-    cluster !== undefined &&
-    Object.keys(annotations).some((key) => isHoldKeyOf(key, cluster.uid)) &&
-    annotations[HOLD_NOTES.freeze]?.includes(`"to":${JSON.stringify(destinationOf(application))}`) === true
+/** A freeze asks a person about a destination that it does not know, and notes the answer in this cluster's marks. */
+function confirmedIn(held: readonly Thing[], { cluster }: ClusterView): string[] {
+  if (!cluster) return [];
+  return held.flatMap(({ object }) =>
+    Object.entries(holdMarksIn(object.metadata.annotations)).flatMap(([key, { knownAs = [] }]) =>
+      isHoldKeyOf(key, cluster.uid) ? knownAs : [],
+    ),
   );
 }

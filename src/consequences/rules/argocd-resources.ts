@@ -205,7 +205,9 @@ function isNamesake(thing: Thing, application: Thing, view: ClusterView, isMarke
   return (
     isMarked ||
     thing.endpoint === application.endpoint ||
-    view.ofKind('argoproj.io', 'Application').some((other) => marks(other, thing, view))
+    view
+      .ofKind('argoproj.io', 'Application')
+      .some((other) => keyOf(other) !== keyOf(application) && marks(other, thing, view))
   );
 }
 

@@ -182,7 +182,7 @@ function lossText({ effect, object, through, may }: Consequence, keepText = bySt
   const lead = `this ${may === true ? 'may' : 'would'} delete ${labelOf(object)}`;
   if (through.endsWith(NOT_HERE)) return `${lead}, perhaps with its data. ${through}`;
   if (through.endsWith(ONLY_A_MARK))
-    return `${lead}, perhaps with its data. ${through}. If it deploys here, first run protect-data, which asks you about that destination. Otherwise use a target for the other cluster`;
+    return `${lead}, perhaps with its data. ${through}. If it does deploy here, make this change in Argo CD yourself`;
   // Velero may only forget a backup, and leave its files
   if (object.kind === 'Backup') return `${lead}. ${through}`;
   const isClaim = object.kind === 'PersistentVolumeClaim' && object.namespace !== undefined;

@@ -1,7 +1,6 @@
-import type { Destination } from '../../inventory/argocd-destination.ts';
-import { HOLD_NOTES } from '../../model/hold-mark.ts';
-import { isJsonObject, type Json } from '../../model/json.ts';
-import { clusterLabelOf } from './clusters.ts';
+import { HOLD_NOTES } from '../model/hold-mark.ts';
+import { isJsonObject, type Json } from '../model/json.ts';
+import { clusterLabelOf, type Destination } from './argocd-destination.ts';
 
 /** What drctl took away, as JSON. */
 export const FROZEN = HOLD_NOTES.freeze;

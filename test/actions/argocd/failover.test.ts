@@ -1,0 +1,79 @@
+import { expect, it } from 'vitest';
+import { CONSEQUENCE_RULES, foresightOf } from '../../../src/consequences/index.ts';
+import type { Change } from '../../../src/model/change.ts';
+import type { KubeObject, ReadWorld } from '../../../src/ports/read-world.ts';
+import { listed } from '../../consequences/application.ts';
+import { claimed, deleting, make } from '../../consequences/objects.ts';
+import { stillWorld } from '../../inventory/still-world.ts';
+import { ALL, app, controller, EAST, Hub, of, overriding, SETS, WEST } from './hub.ts';
+
+const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+const annotations = { 'argocd.argoproj.io/tracking-id': 'shop:/PersistentVolumeClaim:shop/uploads' };
+const status = { resources: [listed('PersistentVolumeClaim', 'uploads', { status: 'Synced' })] };
+const cascading = (one: KubeObject): KubeObject => ({ ...one, metadata: { ...one.metadata, finalizers } });
+
+/** Whether east refuses this change on the hub. Its own claim is kept, and has the mark of Application shop. */
+async function isRefused(change: Change, hub: Hub): Promise<boolean> {
+  const spoke = stillWorld({ objects: claimed('uploads', 'Retain', { annotations }) });
+  const readers = { cluster: spoke.kube('cluster'), argocd: stillWorld({ objects: hub.objects }).kube('cluster') };
+  const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
+  const onHub: Change = { ...change, object: { ...change.object, endpoint: 'argocd' } };
+  const [found = []] = await foresightOf(CONSEQUENCE_RULES)([onHub], world, { cluster: of('east').cluster });
+  return found.some(({ data }) => data === 'lost');
+}
+
+function failOver(hub: Hub, to: Parameters<typeof app>[1]): void {
+  const frozen = hub.find('shop');
+  hub.objects[hub.objects.indexOf(frozen)] = { ...frozen, spec: app('shop', to)['spec'] };
+}
+
+it('east does not take west for itself because both have frozen an Application that has failed over', async () => {
+  const hub = new Hub(cascading(app('shop', { server: EAST, status })), app('tools', { server: EAST }));
+  await hub.carryOut('freeze', ALL, of('east'));
+  failOver(hub, { server: WEST });
+  await hub.carryOut('freeze', ALL, of('west'));
+  expect(await isRefused(deleting(hub.find('shop')), hub)).toBe(true);
+});
+
+it('a second freeze ends where the only Application has failed over, and says so', async () => {
+  const arn = (name: string): string => `arn:aws:eks:eu-west-1:1234:cluster/${name}`;
+  const east = of('east', { cluster: { uid: 'east-000', servers: [], hasArgocd: false, eksArn: arn('east') } });
+  const hub = new Hub(app('shop', { name: arn('east') }));
+  await hub.carryOut('freeze', ALL, east);
+  failOver(hub, { name: arn('west') });
+  expect(await hub.carryOut('freeze', ALL, east)).toMatchObject({
+    effect: 'satisfied',
+    because: expect.stringContaining(`pointed Application shop at cluster ${arn('west')}`),
+  });
+});
+
+it('an unfreeze knows to its last change which named cluster a person has called this one', async () => {
+  const spec = { source: { path: 'fixed' }, destination: { name: 'prod' }, syncPolicy: { automated: { prune: true } } };
+  const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/all', {
+    spec: { generators: [{ list: { elements: [{ n: 'shop' }] } }], template: { metadata: { name: '{{n}}' }, spec } },
+  });
+  const containers = [{ name: SETS, image: 'quay.io/argoproj/argocd:v3.1.0', args: [SETS] }];
+  const hub = new Hub(
+    { ...controller(SETS, 'Deployment'), spec: { replicas: 1, template: { spec: { containers } } } },
+    { ...set, metadata: { ...set.metadata, uid: 'all' } },
+    cascading(app('shop', { name: 'prod', set: 'all', status })),
+    app('other', { name: 'stage' }),
+  );
+  await hub.carryOut(
+    'freeze',
+    ALL,
+    of('east', overriding(await hub.carryOut('freeze', ALL, of('east')), 'cluster:prod')),
+  );
+  const sent: string[] = [];
+  for (
+    let plan = await hub.plan('unfreeze', ALL, of('east'));
+    plan.effect === 'changes';
+    plan = await hub.plan('unfreeze', ALL, of('east'))
+  )
+    for (const change of plan.items.flatMap(({ changes, ready }) => changes.slice(0, ready))) {
+      expect(await isRefused(change, hub)).toBe(false);
+      hub.write(change);
+      sent.push(change.object.name);
+    }
+  expect(sent.at(-1)).toBe(SETS);
+});
