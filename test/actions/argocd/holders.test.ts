@@ -130,15 +130,15 @@ describe('what two clusters have stopped', () => {
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 1 });
   });
 
-  it('names run and time of each holder on the object', async () => {
+  it('names run, time and destination of each holder on the object', async () => {
     const hub = layOut();
     await freezeFor(hub, 'east');
     await freezeFor(hub, 'west');
     const { annotations = {} } = hub.find('root').metadata;
     const marks = Object.entries(annotations).filter(([key]) => key.startsWith('holder.drctl/'));
     expect(marks.map(([key, text]) => [key, JSON.parse(text) as object])).toEqual([
-      ['holder.drctl/east-000', { by: 'east/freeze', run: 'run-1', at: '2026-12-17T18:00:00.000Z' }],
-      ['holder.drctl/west-000', { by: 'west/freeze', run: 'run-1', at: '2026-12-17T18:00:00.000Z' }],
+      ['holder.drctl/east-000', { by: 'east/freeze', run: 'run-1', at: '2026-12-17T18:00:00.000Z', knownAs: [EAST] }],
+      ['holder.drctl/west-000', { by: 'west/freeze', run: 'run-1', at: '2026-12-17T18:00:00.000Z', knownAs: [WEST] }],
     ]);
   });
 
