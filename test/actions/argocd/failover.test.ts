@@ -3,7 +3,7 @@ import { CONSEQUENCE_RULES, foresightOf } from '../../../src/consequences/index.
 import type { Change } from '../../../src/model/change.ts';
 import type { KubeObject, ReadWorld } from '../../../src/ports/read-world.ts';
 import { listed } from '../../consequences/application.ts';
-import { claimed, deleting, make } from '../../consequences/objects.ts';
+import { claimed, deleting, make, patching, scaling } from '../../consequences/objects.ts';
 import { stillWorld } from '../../inventory/still-world.ts';
 import { ALL, app, controller, EAST, Hub, of, overriding, SETS, WEST } from './hub.ts';
 
@@ -14,12 +14,17 @@ const cascading = (one: KubeObject): KubeObject => ({ ...one, metadata: { ...one
 
 /** Whether east refuses this change on the hub. Its own claim is kept, and has the mark of Application shop. */
 async function isRefused(change: Change, hub: Hub): Promise<boolean> {
-  const spoke = stillWorld({ objects: claimed('uploads', 'Retain', { annotations }) });
+  return (await lossesOf(change, hub)).length > 0;
+}
+
+/** Why data would be lost. `here` are the objects of east. */
+async function lossesOf(change: Change, hub: Hub, here = claimed('uploads', 'Retain', { annotations })) {
+  const spoke = stillWorld({ objects: here });
   const readers = { cluster: spoke.kube('cluster'), argocd: stillWorld({ objects: hub.objects }).kube('cluster') };
   const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
   const onHub: Change = { ...change, object: { ...change.object, endpoint: 'argocd' } };
   const [found = []] = await foresightOf(CONSEQUENCE_RULES)([onHub], world, { cluster: of('east').cluster });
-  return found.some(({ data }) => data === 'lost');
+  return found.flatMap(({ data, through }) => (data === 'lost' ? through : []));
 }
 
 function failOver(hub: Hub, to: Parameters<typeof app>[1]): void {
@@ -76,4 +81,53 @@ it('an unfreeze knows to its last change which named cluster a person has called
       sent.push(change.object.name);
     }
   expect(sent.at(-1)).toBe(SETS);
+});
+
+it.each(['default', ''])(
+  'a freeze stops a parent that lists nothing, on a hub that is registered by its address (namespace %j)',
+  async (namespace) => {
+    const hub = new Hub(
+      app('root', { server: 'https://hub.example', namespace }),
+      app('shop', { server: EAST, parent: 'root' }),
+    );
+    await hub.carryOut('freeze', ALL, of('east'));
+    expect(hub.acting).toEqual([]);
+  },
+);
+
+it('a label of Helm does not hide a released volume that a sync would give policy Delete', async () => {
+  const applied = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+  const [, kept] = claimed('uploads', 'Retain') as [KubeObject, KubeObject];
+  const volume = {
+    ...kept,
+    metadata: {
+      ...kept.metadata,
+      labels: { 'app.kubernetes.io/instance': 'shop' },
+      annotations: { ...kept.metadata.annotations, 'kubectl.kubernetes.io/last-applied-configuration': applied },
+    },
+    spec: { ...(kept['spec'] as object), claimRef: { namespace: 'shop', name: 'uploads', uid: 'gone' } },
+    status: { phase: 'Released' },
+  };
+  const resources = [{ version: 'v1', kind: 'PersistentVolume', name: kept.metadata.name, status: 'OutOfSync' }];
+  const shop = app('shop', { server: EAST, automated: null, status: { sync: { status: 'OutOfSync' }, resources } });
+  const settings = {
+    ...make('v1 ConfigMap argocd/argocd-cm'),
+    data: { 'application.resourceTrackingMethod': 'annotation' },
+  };
+  const change = patching(shop, { spec: { syncPolicy: { automated: {} } } });
+  expect(await lossesOf(change, new Hub(shop, settings), [volume])).toEqual([expect.stringContaining('writes back')]);
+});
+
+it('a block by a changed template names the set, and what to do', async () => {
+  const spec = { source: { path: 'next' }, destination: { server: WEST }, syncPolicy: { automated: { prune: true } } };
+  const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/all', {
+    spec: { generators: [{ list: { elements: [{ n: 'shop' }] } }], template: { metadata: { name: '{{n}}' }, spec } },
+  });
+  const containers = [{ name: SETS, image: 'quay.io/argoproj/argocd:v3.1.0', args: [SETS] }];
+  const stopped = { ...controller(SETS, 'Deployment', 0), spec: { replicas: 0, template: { spec: { containers } } } };
+  const shop = cascading(app('shop', { server: WEST, set: 'all', status }));
+  const hub = new Hub(stopped, { ...set, metadata: { ...set.metadata, uid: 'all' } }, shop);
+  expect(await lossesOf(scaling(stopped, 0, 1), hub, [])).toEqual([
+    expect.stringMatching(/ApplicationSet argocd\/all has changed.*take the change back/),
+  ]);
 });
