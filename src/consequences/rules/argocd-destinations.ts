@@ -1,7 +1,9 @@
 import { deploysElsewhere, isKnownAs, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { marksOf } from '../../inventory/argocd-marks.ts';
+import { askedSyncOf } from '../../inventory/asked-sync.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
+import { SECOND } from '../../inventory/lately.ts';
 import { holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
@@ -32,7 +34,7 @@ export function mayBeForOtherSpoke(application: Thing, view: ClusterView): boole
 
 /**
  * Whether its marks on this cluster may be left over, as after a failover: it may deploy to another cluster now.
- * Its address is not the target's, Argo CD runs here, or the hub has several spokes.
+ * Its address is not the target's, Argo CD runs here, the hub has several spokes, or a freeze knew this cluster by another name.
  */
 export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
   if (!deploysElsewhere(application.object)) return false;
@@ -40,7 +42,20 @@ export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
   const to = statedDestinationOf(application.object);
   if (isKnownAs(to, view.cluster) || own.has(destinationOf(application))) return false;
   const hasOtherAddress = to.server !== undefined && view.cluster !== undefined;
-  return hasOtherAddress || application.endpoint === 'cluster' || all.size > 1;
+  return hasOtherAddress || application.endpoint === 'cluster' || all.size > 1 || own.size > 0;
+}
+
+/**
+ * Whether somebody has synced it since this cluster froze it, and its destination is not the target's address. People give the name of a lost
+ * cluster to its replacement, and then sync by hand. What a person told the freeze is then out of date.
+ */
+export function mayHaveNewCluster({ object }: Thing, { cluster }: ClusterView): boolean {
+  if (!cluster || isKnownAs(statedDestinationOf(object), cluster)) return false;
+  const synced = Date.parse(askedSyncOf(object).askedSync?.at ?? '');
+  return Object.entries(holdMarksIn(object.metadata.annotations)).some(
+    // Kubernetes cuts its times off to whole seconds
+    ([key, { at = '' }]) => isHoldKeyOf(key, cluster.uid) && synced + SECOND > Date.parse(at),
+  );
 }
 
 /** `asked` may have left the view, since it is being deleted. */

@@ -169,27 +169,24 @@ function listed(one: unknown, application: Thing, view: ClusterView): Managed[] 
   if (isOwn && !either) return here;
   // under its plain name it would take the place of this cluster's object in the view
   const object = thing
-    ? {
-        ...named,
-        metadata: {
-          ...named.metadata,
-          name: `${named.metadata.name}${either ? PERHAPS_ELSEWHERE : ' of another cluster'}`,
-          ...(either && syncOptionsOf(thing)),
-        },
-      }
+    ? { ...named, metadata: { ...named.metadata, name: `${named.metadata.name} of another cluster` } }
     : named;
   const isMissing = textAt(one, 'health', 'status') === 'Missing';
   if (!WATCHED.has(kind) && !(isRemote(application) && mayTakeAlong(named))) return here;
-  const unseen = { endpoint: application.endpoint, object };
+  const unseen = either ? perhapsElsewhere(thing, application) : { endpoint: application.endpoint, object };
   return [
     ...here,
     { thing: unseen, kind, prunable, isSynced, isMissing, seen: false, isRemote: isRemote(application), ...either },
   ];
 }
 
-/** One source has written both objects, so they say the same about their sync. */
-function syncOptionsOf(thing: Thing): Pick<KubeObject['metadata'], 'annotations'> {
-  return { annotations: { [SYNC_OPTIONS]: optionsOf(thing).join(',') } };
+/** Stands for the object of that name on another cluster. One source has written both, so they say the same about their sync. */
+export function perhapsElsewhere(here: Thing, { endpoint }: Thing): Thing {
+  const { apiVersion, kind, metadata } = here.object;
+  const { name, namespace } = metadata;
+  const annotations = { [SYNC_OPTIONS]: optionsOf(here).join(',') };
+  const named = { name: `${name}${PERHAPS_ELSEWHERE}`, ...(namespace !== undefined && { namespace }), annotations };
+  return { endpoint, object: { apiVersion, kind, metadata: named } };
 }
 
 /**

@@ -9,7 +9,7 @@ import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
-import { mayHaveLeft } from './argocd-destinations.ts';
+import { mayHaveLeft, mayHaveNewCluster } from './argocd-destinations.ts';
 import {
   DEPLOYERS,
   isRemote,
@@ -18,6 +18,7 @@ import {
   mayTakeAlong,
   namedIn,
   PERHAPS_ELSEWHERE,
+  perhapsElsewhere,
 } from './argocd-resources.ts';
 import { isTrackedFor } from './argocd-tracking.ts';
 import { farClaimsOf } from './far-claims.ts';
@@ -175,15 +176,17 @@ export function dataElsewhere(top: Thing, view: ClusterView): Thing[] {
     .filter((one) => isKind(one, ARGO, 'Application') && isRemote(one))
     .flatMap((application) => {
       const managed = managedBy(application, view);
+      const holdsData = (one: Thing): boolean =>
+        isData(one) || isKind(one, '', 'Namespace') || mayTakeAlong(one.object);
       // Argo CD may know this cluster by any name. A name that both clusters have proves nothing: the mark of the Application does
-      if (
-        !mayHaveLeft(application, view) &&
-        managed.some(({ thing, seen }) => seen && isTrackedFor(application, thing, view))
-      )
-        return managed.flatMap(({ thing, seen, isSynced }) => (!seen && isSynced && isData(thing) ? [thing] : []));
-      return managed
-        .flatMap(({ thing, seen, isMissing }) => (seen || isMissing ? [] : [thing]))
-        .filter((one) => isData(one) || isKind(one, '', 'Namespace') || mayTakeAlong(one.object));
+      const isMarked = managed.some(({ thing, seen }) => seen && isTrackedFor(application, thing, view));
+      const unseen =
+        isMarked && !mayHaveLeft(application, view)
+          ? managed.flatMap(({ thing, seen, isSynced }) => (!seen && isSynced && isData(thing) ? [thing] : []))
+          : managed.flatMap(({ thing, seen, isMissing }) => (seen || isMissing ? [] : [thing])).filter(holdsData);
+      if (!mayHaveNewCluster(application, view)) return unseen;
+      const here = managed.flatMap(({ thing, seen, mayBeElsewhere }) => (seen && !mayBeElsewhere ? [thing] : []));
+      return [...unseen, ...here.filter(holdsData).map((one) => perhapsElsewhere(one, application))];
     });
 }
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CONSEQUENCE_RULES, foresightOf } from '../../../src/consequences/index.ts';
 import type { Change } from '../../../src/model/change.ts';
 import type { KubeObject, ReadWorld } from '../../../src/ports/read-world.ts';
@@ -18,13 +18,21 @@ async function isRefused(change: Change, hub: Hub): Promise<boolean> {
 }
 
 /** Why data would be lost. `here` are the objects of east. */
-async function lossesOf(change: Change, hub: Hub, here = claimed('uploads', 'Retain', { annotations })) {
+async function lossesOf(change: Change, hub: Hub, here?: readonly KubeObject[]): Promise<string[]> {
+  return (await foreseen(change, hub, here)).flatMap(({ data, through }) => (data === 'lost' ? through : []));
+}
+
+async function foreseen(
+  change: Change,
+  hub: Hub,
+  here: readonly KubeObject[] = claimed('uploads', 'Retain', { annotations }),
+) {
   const spoke = stillWorld({ objects: here });
   const readers = { cluster: spoke.kube('cluster'), argocd: stillWorld({ objects: hub.objects }).kube('cluster') };
   const world: ReadWorld = { ...spoke, kube: (endpoint) => readers[endpoint] };
   const onHub: Change = { ...change, object: { ...change.object, endpoint: 'argocd' } };
   const [found = []] = await foresightOf(CONSEQUENCE_RULES)([onHub], world, { cluster: of('east').cluster });
-  return found.flatMap(({ data, through }) => (data === 'lost' ? through : []));
+  return found;
 }
 
 function failOver(hub: Hub, to: Parameters<typeof app>[1]): void {
@@ -130,4 +138,44 @@ it('a block by a changed template names the set, and what to do', async () => {
   expect(await lossesOf(scaling(stopped, 0, 1), hub, [])).toEqual([
     expect.stringMatching(/ApplicationSet argocd\/all has changed.*take the change back/),
   ]);
+});
+
+describe('an unfreeze on east, which the hub knows by its name, while a StatefulSet differs from Git', () => {
+  const marked = { annotations: { 'argocd.argoproj.io/tracking-id': 'shop:apps/StatefulSet:shop/db' } };
+  const spec = {
+    replicas: 1,
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+  };
+  const here = [make('apps/v1 StatefulSet shop/db', { ...marked, spec }), ...claimed('data-db-0', 'Retain')];
+  const differing = {
+    sync: { status: 'OutOfSync' },
+    resources: [listed('StatefulSet', 'db', { group: 'apps', status: 'OutOfSync' })],
+  };
+  const synced = (startedAt: string) => ({
+    operationState: { startedAt, operation: { initiatedBy: { username: 'anna' } } },
+  });
+  const PERHAPS = ['db (perhaps of another cluster)'];
+
+  it.each([
+    ['asks nothing where nothing has happened', 'east', {}, []],
+    ['asks nothing after a sync of before the freeze', 'east', synced('2026-12-17T17:00:00Z'), []],
+    ['asks where the only Application has failed over', 'west', {}, PERHAPS],
+    ['asks after a sync by hand: the name may lead to a new cluster', 'east', synced('2026-12-17T19:00:00Z'), PERHAPS],
+  ])('%s', async (_, name, more, doubts) => {
+    const hub = new Hub(app('shop', { name: 'east' }));
+    await hub.carryOut(
+      'freeze',
+      ALL,
+      of('east', overriding(await hub.plan('freeze', ALL, of('east')), 'cluster:east')),
+    );
+    const frozen = hub.find('shop');
+    const shop = {
+      ...app('shop', { name, automated: null, status: { ...differing, ...more } }),
+      metadata: frozen.metadata,
+    };
+    hub.objects[hub.objects.indexOf(frozen)] = shop;
+    const found = await foreseen(patching(shop, { spec: { syncPolicy: { automated: { prune: true } } } }), hub, here);
+    expect(found.flatMap(({ data, object }) => (data === 'unknown' ? object.name : []))).toEqual(doubts);
+  });
 });
