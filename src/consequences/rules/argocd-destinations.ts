@@ -4,7 +4,7 @@ import { askedSyncOf } from '../../inventory/asked-sync.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { SECOND } from '../../inventory/lately.ts';
-import { holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
+import { type HoldMark, holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
 
@@ -15,6 +15,8 @@ interface Spokes {
   readonly marked: ReadonlySet<string>;
   /** A freeze that still stands has taken these for the target's own. */
   readonly own: ReadonlySet<string>;
+  /** When that freeze began, in ms since 1970. Infinity where none stands. The change that is judged may take its marks off. */
+  readonly frozenAt: number;
 }
 
 /** By view, as the clusters were found: it is asked for each Application of a hub. */
@@ -46,16 +48,14 @@ export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
 }
 
 /**
- * Whether somebody has synced it since this cluster froze it, and its destination is not the target's address. People give the name of a lost
+ * Whether somebody has synced it since this cluster's freeze began, and its destination is not the target's address. People give the name of a lost
  * cluster to its replacement, and then sync by hand. What a person told the freeze is then out of date.
  */
-export function mayHaveNewCluster({ object }: Thing, { cluster }: ClusterView): boolean {
-  if (!cluster || isKnownAs(statedDestinationOf(object), cluster)) return false;
-  const synced = Date.parse(askedSyncOf(object).askedSync?.at ?? '');
-  return Object.entries(holdMarksIn(object.metadata.annotations)).some(
-    // Kubernetes cuts its times off to whole seconds
-    ([key, { at = '' }]) => isHoldKeyOf(key, cluster.uid) && synced + SECOND > Date.parse(at),
-  );
+export function mayHaveNewCluster(application: Thing, view: ClusterView): boolean {
+  const { object } = application;
+  if (isKnownAs(statedDestinationOf(object), view.cluster)) return false;
+  // Kubernetes cuts its times off to whole seconds
+  return Date.parse(askedSyncOf(object).askedSync?.at ?? '') + SECOND > spokesIn(application, view).frozenAt;
 }
 
 /** `asked` may have left the view, since it is being deleted. */
@@ -71,21 +71,23 @@ function spokesIn(asked: Thing, view: ClusterView): Spokes {
       .map(({ object }) => applicationOf(object) ?? labelledApplicationOf(object)),
   );
   const placesOf = (things: readonly Thing[]) => new Set(things.map(destinationOf));
+  const holds = holdsOfCluster([...applications, ...view.ofKind('apps', 'Deployment')], view);
   const spokes = {
     all: placesOf(all),
     marked: placesOf(all.filter(({ object }) => marksOf(object).some((mark) => marks.has(mark)))),
-    own: new Set(confirmedIn([...applications, ...view.ofKind('apps', 'Deployment')], view)),
+    own: new Set(holds.flatMap(({ knownAs = [] }) => knownAs)),
+    frozenAt: holds.reduce((first, { at = '' }) => Math.min(first, Date.parse(at) || Infinity), Infinity),
   };
   SPOKES.set(view, spokes);
   return spokes;
 }
 
 /** A freeze asks a person about a destination that it does not know, and notes the answer in this cluster's marks. */
-function confirmedIn(held: readonly Thing[], { cluster }: ClusterView): string[] {
+function holdsOfCluster(held: readonly Thing[], { cluster }: ClusterView): HoldMark[] {
   if (!cluster) return [];
   return held.flatMap(({ object }) =>
-    Object.entries(holdMarksIn(object.metadata.annotations)).flatMap(([key, { knownAs = [] }]) =>
-      isHoldKeyOf(key, cluster.uid) ? knownAs : [],
+    Object.entries(holdMarksIn(object.metadata.annotations)).flatMap(([key, mark]) =>
+      isHoldKeyOf(key, cluster.uid) ? mark : [],
     ),
   );
 }

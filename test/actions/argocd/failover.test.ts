@@ -175,7 +175,10 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
       metadata: frozen.metadata,
     };
     hub.objects[hub.objects.indexOf(frozen)] = shop;
-    const found = await foreseen(patching(shop, { spec: { syncPolicy: { automated: { prune: true } } } }), hub, here);
+    // an unfreeze takes its marks off in the same write
+    const unmarked = Object.fromEntries(Object.keys(frozen.metadata.annotations ?? {}).map((key) => [key, null]));
+    const on = { metadata: { annotations: unmarked }, spec: { syncPolicy: { automated: { prune: true } } } };
+    const found = await foreseen(patching(shop, on), hub, here);
     expect(found.flatMap(({ data, object }) => (data === 'unknown' ? object.name : []))).toEqual(doubts);
   });
 });
