@@ -44,6 +44,8 @@ export interface RunState {
   readonly numbers: Readonly<Record<string, string>>;
   /** What was chosen at a step, wherever it was: expressions of later steps name it. */
   readonly choices: Readonly<Record<string, string>>;
+  /** By `namespace/claim`: the line at which a resume first gave a `--choose` for it. None for a choice with which the run began. */
+  readonly chosenAt?: Readonly<Record<string, number>>;
   /** Accepted, skipped, overridden, gone on in spite of a broken hold: a run with any of these never "succeeded" plainly. */
   readonly exceptions: readonly Exception[];
   /** Whether a step (or, without one, any step) has begun Changes after that line. An undo is no step: it acts on no approval of the run. */
@@ -136,7 +138,7 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
       return { ...draft, opened: event, openedAt: line.at, driver: event.driver };
     case 'run.taken':
       return event.undo === undefined
-        ? foldTaken(draft, event)
+        ? withChosenAt(foldTaken(draft, event), draft, line.seq)
         : { ...draft, driver: event.driver, undoing: event.undo };
     case 'run.paused':
       return {
@@ -305,6 +307,12 @@ function exceptionOf(answered: AnsweredQuestion): Exception | undefined {
 /** What was seen before a step is taken back is not so any more. */
 function withoutProof({ proof: _proof, ...draft }: Draft): Draft {
   return draft;
+}
+
+function withChosenAt(now: Draft, before: Draft, seq: number): Draft {
+  const added = Object.keys(now.opened?.choices ?? {}).filter((claim) => before.opened?.choices?.[claim] === undefined);
+  if (added.length === 0) return now;
+  return { ...now, chosenAt: { ...before.chosenAt, ...Object.fromEntries(added.map((claim) => [claim, seq])) } };
 }
 
 /** The run as it was opened, with what was told since. */

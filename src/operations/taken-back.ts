@@ -15,18 +15,17 @@ import { withVolumesFlags } from '../model/volumes-command.ts';
  */
 export function assertNotCarriedOut(
   run: string,
-  { opened, steps }: Pick<RunState, 'opened' | 'steps'>,
+  { opened, steps, chosenAt = {} }: Pick<RunState, 'opened' | 'steps' | 'chosenAt'>,
   now: Told,
 ): void {
   const sent = Object.values(steps).flatMap(({ changes }) =>
-    changes.flatMap(({ outcome, begun }) => (outcome === 'not-performed' ? [] : begun.change)),
+    changes.filter(({ outcome }) => outcome !== 'not-performed'),
   );
   for (const [claim, was] of Object.entries(opened?.choices ?? {})) {
-    if (
-      now.choices?.[claim] !== '' ||
-      !sent.some((change) => sourcesOf(change).includes(was) || pointsAt(change, claim))
-    )
-      continue;
+    if (now.choices?.[claim] !== '') continue;
+    // what the run did before the choice was not done for it
+    const since = sent.flatMap(({ seq, begun }) => (seq < (chosenAt[claim] ?? 0) ? [] : begun.change));
+    if (!since.some((change) => sourcesOf(change).includes(was) || pointsAt(change, claim))) continue;
     const message = `--choose ${claim}= comes too late: this run has already given that claim a volume, for the choice ${was}. Nothing was changed`;
     throw new DrctlError('BadChoice', 'user', message, {
       nextSteps: [

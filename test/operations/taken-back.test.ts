@@ -15,10 +15,11 @@ const volume: Change = {
 };
 const disk = volumeFromSnapshot({ snapshotId: 'snap-0', zone: 'eu-west-1a', tags: {}, token: 't' });
 
-function resuming(was: string, now: string, change: Change, outcome?: string): () => void {
+function resuming(was: string, now: string, change: Change, outcome?: string, chosenAt = 1): () => void {
   const state = {
     opened: { target: { name: 'home' }, choices: { 'shop/data': was } },
-    steps: { one: { changes: [{ begun: { change }, outcome }] } },
+    steps: { one: { changes: [{ begun: { change }, outcome, seq: 5 }] } },
+    chosenAt: { 'shop/data': chosenAt },
   };
   return () => {
     assertNotCarriedOut('20261120-1000-home-abcd', state as unknown as RunState, { choices: { 'shop/data': now } });
@@ -36,7 +37,7 @@ it('a choice can be replaced then, and taken back before', () => {
   expect(resuming('vol-0', '', volume, 'not-performed')).not.toThrow();
 });
 
-it('a choice is not taken back once a volume that was there names the claim', () => {
+it('a choice is not taken back once a volume that was there names the claim, unless the choice came later', () => {
   const naming = (name: string): Change => ({
     ...volume,
     kind: 'kube/patch',
@@ -45,5 +46,6 @@ it('a choice is not taken back once a volume that was there names the claim', ()
     after: { spec: { claimRef: { namespace: 'shop', name } } },
   });
   expect(resuming('vol-0', '', naming('data'), 'done')).toThrow('comes too late');
+  expect(resuming('vol-0', '', naming('data'), 'done', 9)).not.toThrow();
   expect(resuming('vol-0', '', naming('logs'), 'done')).not.toThrow();
 });
