@@ -43,7 +43,8 @@ export async function otherWriterOf(
   const owner = live?.metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner && !(last?.hasField && last.manager.startsWith('kubectl')))
     return `${owner.kind} ${owner.name}, to which it belongs: pause that, or its operator`;
-  if (!last) return undefined;
+  // that one has only bound the volume, as drctl wanted: its claim was deleted later
+  if (!last || (kind === 'PersistentVolume' && last.manager === 'kube-controller-manager')) return undefined;
   const isOfArgocd = ['Application', 'ApplicationSet'].includes(kind) || name.includes('applicationset-controller');
   const stop = (place: string): string => {
     if (isOfArgocd && last.manager.startsWith('argocd')) return STOP_ARGOCD;

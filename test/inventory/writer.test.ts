@@ -49,3 +49,9 @@ it('an owner is not blamed for what a person wrote', async () => {
   expect(await writerOf([wrote('kubectl-patch', 0, REPLICAS)], SET, owned)).toMatch(/^kubectl-patch/);
   expect(await writerOf([wrote('manager', 0, REPLICAS)], SET, owned)).toMatch(/^Db top/);
 });
+
+it('does not blame the controller that has bound a volume', async () => {
+  const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv-0' };
+  expect(await writerOf([wrote('kube-controller-manager', 0, REPLICAS)], volume)).toBeUndefined();
+  expect(await writerOf([wrote('kubectl-edit', 0, REPLICAS)], volume)).toContain('kubectl-edit');
+});

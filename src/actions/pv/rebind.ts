@@ -58,7 +58,7 @@ import { earlierUsers } from './earlier-users.ts';
 import { pinnedText } from './pinned-names.ts';
 import { type RebindInput as Input, rebindInput as input } from './rebind-input.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
-import { boundText, whyRebind, youngText } from './rebind-texts.ts';
+import { boundText, stillRunningText, whyRebind, youngText } from './rebind-texts.ts';
 import { unplacedText } from './unplaced-pods.ts';
 import { isWhole, wantedClaims } from './wanted-claims.ts';
 import { withoutClaims } from './without-claims.ts';
@@ -307,6 +307,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     primaryText(given.namespace, adopted, seen.running),
     ...seen.databases.flatMap(emptyIn),
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
+    renewed.length > 0 ? stillRunningText(workloads.pods) : undefined,
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),
     pinnedText(matches),
