@@ -133,7 +133,7 @@ phases:
             before the outage. If one is wrong or missing, answer no: drctl then starts nothing more
           evidence: ['What you read, and when it was written']
           ifNo: |-
-            If data is wrong or missing, keep the run paused. drctl has deleted no disk. What runs already goes on, and may write to the data.
+            If data is wrong or missing, keep the run paused. drctl has deleted no disk. Running pods may still write to the data.
             See all disks of each claim: drctl volumes --namespace ${{ params.namespace }}
             If another disk is the right one, name it. drctl then says how to move there: drctl resume --choose ${{ params.namespace }}/CLAIM=VOLUME
           help: |-

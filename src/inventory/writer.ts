@@ -43,7 +43,7 @@ export async function otherWriterOf(
   const owner = live?.metadata.ownerReferences?.find(({ controller }) => controller === true);
   if (owner && !(last?.hasField && last.manager.startsWith('kubectl')))
     return `${owner.kind} ${owner.name}, to which it belongs: pause that, or its operator`;
-  // that one has only bound the volume, as drctl wanted: its claim was deleted later
+  // Kubernetes writes the claimRef of each volume that it binds. That undoes nothing
   if (!last || (kind === 'PersistentVolume' && last.manager === 'kube-controller-manager')) return undefined;
   const isOfArgocd = ['Application', 'ApplicationSet'].includes(kind) || name.includes('applicationset-controller');
   const stop = (place: string): string => {

@@ -108,6 +108,19 @@ describe('folding a journal', () => {
     });
   });
 
+  it('knows from which line on a claim had a choice, also after it was replaced or taken back', () => {
+    const driver = { account: 'b', host: 'h', pid: 1 };
+    const choose = (volume: string): JournalEvent => ({
+      type: 'run.taken',
+      driver,
+      from: 1,
+      takeOver: false,
+      told: { choices: { 'shop/db': volume } },
+    });
+    const lineOf = (...volumes: string[]) => state(opened(), ...volumes.map(choose)).chosenAt?.['shop/db'];
+    expect([lineOf(), lineOf('a'), lineOf('a', 'b'), lineOf('a', '', 'b')]).toEqual([undefined, 2, 2, 4]);
+  });
+
   it('follows the run: opened, paused, taken, ended', () => {
     expect(state(opened())).toMatchObject({ outcome: 'running', opened: { run: 'r-1' }, driver: { account: 'ada' } });
     const paused: JournalEvent = { type: 'run.paused', because: 'Ctrl-C', waitingFor: ['gate'] };

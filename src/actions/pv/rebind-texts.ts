@@ -59,12 +59,12 @@ export function boundText(claims: number): string {
   return claims === 1 ? '1 claim is Bound to its own volume' : `${claims} claims are Bound, each to its own volume`;
 }
 
-/** Whoever applied the manifests too early has started the Deployments too. They reach the old data before a person has looked at it. */
+/** Other pods than those of StatefulSets may run already. They can write to the old data before a person has looked at it. */
 export function stillRunningText(pods: readonly PodFacts[]): string | undefined {
-  const running = pods.filter(({ owner, ended, leaving }) => owner?.kind === 'ReplicaSet' && !ended && !leaving);
-  // Kubernetes names a ReplicaSet after its Deployment, and adds a hash
-  const [first, ...more] = new Set(running.map(({ owner }) => owner?.name.replace(/-[^-]+$/, '')));
-  if (first === undefined) return undefined;
-  const which = `Deployment ${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
-  return `This does not stop ${which}: users may write to the OLD volumes as soon as these are back`;
+  const [first, ...more] = pods.filter(
+    ({ owner, ended, leaving }) => owner?.kind !== 'StatefulSet' && !ended && !leaving,
+  );
+  if (!first) return undefined;
+  const which = `pod ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return `This does not stop ${which}: users may write to the old volumes as soon as these are back`;
 }

@@ -307,7 +307,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     primaryText(given.namespace, adopted, seen.running),
     ...seen.databases.flatMap(emptyIn),
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
-    renewed.length > 0 ? stillRunningText(workloads.pods) : undefined,
+    stillRunningText(workloads.pods),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     untriedText(seen.databases),
     pinnedText(matches),

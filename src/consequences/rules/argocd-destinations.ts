@@ -1,10 +1,9 @@
 import { deploysElsewhere, isKnownAs, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { marksOf } from '../../inventory/argocd-marks.ts';
-import { askedSyncOf } from '../../inventory/asked-sync.ts';
 import { applicationOf, labelledApplicationOf } from '../../inventory/deployed.ts';
-import { textAt } from '../../inventory/fields.ts';
+import { fieldOf, textAt } from '../../inventory/fields.ts';
 import { SECOND } from '../../inventory/lately.ts';
-import { type HoldMark, holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
+import { firstStopOf, type HoldMark, holdMarksIn, isHoldKeyOf } from '../../model/hold-mark.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Thing } from '../thing.ts';
 
@@ -15,7 +14,7 @@ interface Spokes {
   readonly marked: ReadonlySet<string>;
   /** A freeze that still stands has taken these for the target's own. */
   readonly own: ReadonlySet<string>;
-  /** When that freeze began, in ms since 1970. Infinity where none stands. The change that is judged may take its marks off. */
+  /** When that freeze began, in ms since 1970. Infinity without a freeze. */
   readonly frozenAt: number;
 }
 
@@ -54,8 +53,11 @@ export function mayHaveLeft(application: Thing, view: ClusterView): boolean {
 export function mayHaveNewCluster(application: Thing, view: ClusterView): boolean {
   const { object } = application;
   if (isKnownAs(statedDestinationOf(object), view.cluster)) return false;
+  const last = fieldOf(object, 'status', 'operationState');
+  // Argo CD shows only the last sync. So one of drctl counts too: it may hide that of a person
+  if (textAt(last, 'operation', 'initiatedBy', 'username') === undefined) return false;
   // Kubernetes cuts its times off to whole seconds
-  return Date.parse(askedSyncOf(object).askedSync?.at ?? '') + SECOND > spokesIn(application, view).frozenAt;
+  return Date.parse(textAt(last, 'startedAt') ?? '') + SECOND > spokesIn(application, view).frozenAt;
 }
 
 /** `asked` may have left the view, since it is being deleted. */
@@ -76,13 +78,16 @@ function spokesIn(asked: Thing, view: ClusterView): Spokes {
     all: placesOf(all),
     marked: placesOf(all.filter(({ object }) => marksOf(object).some((mark) => marks.has(mark)))),
     own: new Set(holds.flatMap(({ knownAs = [] }) => knownAs)),
-    frozenAt: holds.reduce((first, { at = '' }) => Math.min(first, Date.parse(at) || Infinity), Infinity),
+    frozenAt: holds.reduce(
+      (first, one) => Math.min(first, Date.parse(firstStopOf(one).at ?? '') || Infinity),
+      Infinity,
+    ),
   };
   SPOKES.set(view, spokes);
   return spokes;
 }
 
-/** A freeze asks a person about a destination that it does not know, and notes the answer in this cluster's marks. */
+/** The marks that this cluster has put on these objects. */
 function holdsOfCluster(held: readonly Thing[], { cluster }: ClusterView): HoldMark[] {
   if (!cluster) return [];
   return held.flatMap(({ object }) =>

@@ -152,8 +152,8 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
     sync: { status: 'OutOfSync' },
     resources: [listed('StatefulSet', 'db', { group: 'apps', status: 'OutOfSync' })],
   };
-  const synced = (startedAt: string) => ({
-    operationState: { startedAt, operation: { initiatedBy: { username: 'anna' } } },
+  const synced = (startedAt: string, username = 'anna') => ({
+    operationState: { startedAt, operation: { initiatedBy: { username } } },
   });
   const PERHAPS = ['db (perhaps of another cluster)'];
 
@@ -162,6 +162,7 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
     ['asks nothing after a sync of before the freeze', 'east', synced('2026-12-17T17:00:00Z'), []],
     ['asks where the only Application has failed over', 'west', {}, PERHAPS],
     ['asks after a sync by hand: the name may lead to a new cluster', 'east', synced('2026-12-17T19:00:00Z'), PERHAPS],
+    ['asks also where a sync of drctl was the last one', 'east', synced('2026-12-17T19:00:00Z', 'drctl'), PERHAPS],
   ])('%s', async (_, name, more, doubts) => {
     const hub = new Hub(app('shop', { name: 'east' }));
     await hub.carryOut(
@@ -180,5 +181,29 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
     const on = { metadata: { annotations: unmarked }, spec: { syncPolicy: { automated: { prune: true } } } };
     const found = await foreseen(patching(shop, on), hub, here);
     expect(found.flatMap(({ data, object }) => (data === 'unknown' ? object.name : []))).toEqual(doubts);
+  });
+
+  it('asks about a sync by hand between two freezes', async () => {
+    const mark = {
+      by: 'east/freeze',
+      knownAs: ['east'],
+      at: '2026-12-17T20:00:00Z',
+      earlier: { at: '2026-12-17T18:00:00Z' },
+    };
+    const made = app('shop', {
+      name: 'east',
+      automated: null,
+      status: { ...differing, ...synced('2026-12-17T19:00:00Z') },
+    });
+    const shop = {
+      ...made,
+      metadata: { ...made.metadata, annotations: { 'holder.drctl/east-000': JSON.stringify(mark) } },
+    };
+    const found = await foreseen(
+      patching(shop, { spec: { syncPolicy: { automated: { prune: true } } } }),
+      new Hub(shop),
+      here,
+    );
+    expect(found.flatMap(({ data, object }) => (data === 'unknown' ? object.name : []))).toEqual(PERHAPS);
   });
 });
