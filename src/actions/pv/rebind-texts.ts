@@ -59,7 +59,7 @@ export function boundText(claims: number): string {
   return claims === 1 ? '1 claim is Bound to its own volume' : `${claims} claims are Bound, each to its own volume`;
 }
 
-/** Other pods than those of StatefulSets may run already. They can write to the old data before a person has looked at it. */
+/** This step stops only StatefulSets. Other pods may run already. They can write to the old data before a person has looked at it. */
 export function stillRunningText(pods: readonly PodFacts[]): string | undefined {
   const [first, ...more] = pods.filter(
     ({ owner, ended, leaving }) => owner?.kind !== 'StatefulSet' && !ended && !leaving,

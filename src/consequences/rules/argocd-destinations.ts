@@ -54,8 +54,8 @@ export function mayHaveNewCluster(application: Thing, view: ClusterView): boolea
   const { object } = application;
   if (isKnownAs(statedDestinationOf(object), view.cluster)) return false;
   const last = fieldOf(object, 'status', 'operationState');
-  // Argo CD shows only the last sync. So one of drctl counts too: it may hide that of a person
-  if (textAt(last, 'operation', 'initiatedBy', 'username') === undefined) return false;
+  // Automated syncs follow each unfreeze. Every other sync counts: a request need not name a user, and Argo CD shows only the last one
+  if (fieldOf(last, 'operation', 'initiatedBy', 'automated') === true) return false;
   // Kubernetes cuts its times off to whole seconds
   return Date.parse(textAt(last, 'startedAt') ?? '') + SECOND > spokesIn(application, view).frozenAt;
 }

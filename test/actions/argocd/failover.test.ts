@@ -152,8 +152,8 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
     sync: { status: 'OutOfSync' },
     resources: [listed('StatefulSet', 'db', { group: 'apps', status: 'OutOfSync' })],
   };
-  const synced = (startedAt: string, username = 'anna') => ({
-    operationState: { startedAt, operation: { initiatedBy: { username } } },
+  const synced = (startedAt: string, initiatedBy: Record<string, string | boolean> = { username: 'anna' }) => ({
+    operationState: { startedAt, operation: { initiatedBy } },
   });
   const PERHAPS = ['db (perhaps of another cluster)'];
 
@@ -162,7 +162,14 @@ describe('an unfreeze on east, which the hub knows by its name, while a Stateful
     ['asks nothing after a sync of before the freeze', 'east', synced('2026-12-17T17:00:00Z'), []],
     ['asks where the only Application has failed over', 'west', {}, PERHAPS],
     ['asks after a sync by hand: the name may lead to a new cluster', 'east', synced('2026-12-17T19:00:00Z'), PERHAPS],
-    ['asks also where a sync of drctl was the last one', 'east', synced('2026-12-17T19:00:00Z', 'drctl'), PERHAPS],
+    [
+      'asks also where a sync of drctl was the last one',
+      'east',
+      synced('2026-12-17T19:00:00Z', { username: 'drctl' }),
+      PERHAPS,
+    ],
+    ['asks after a sync whose request names no user', 'east', synced('2026-12-17T19:00:00Z', {}), PERHAPS],
+    ['asks nothing after an automated sync', 'east', synced('2026-12-17T19:00:00Z', { automated: true }), []],
   ])('%s', async (_, name, more, doubts) => {
     const hub = new Hub(app('shop', { name: 'east' }));
     await hub.carryOut(
