@@ -14,7 +14,7 @@ import { onlyIfLost } from '../next.ts';
 import { guardsOf } from './blocked-claims.ts';
 import { withEarlierData } from './earlier-names.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
-import type { Found } from './rebuild-table.ts';
+import { diskIn, type Found } from './rebuild-table.ts';
 
 /**
  * A pasted id may be that of another application's disk. A claim that is Pending takes a new PersistentVolume at once, and a choice
@@ -72,15 +72,24 @@ export function disksTaken(matches: readonly Match[], { impactAt }: Situation): 
  * Of the disks that claims are to get, those with a cluster tag that is not surely this cluster's. The phase of the PersistentVolume tells
  * nothing: one from a dump of the other cluster is Released at once.
  */
-export function disksBorrowed(matches: readonly Match[], { cloud }: Survey, situation: Situation): CloudVolume[] {
+export function disksBorrowed(matches: readonly Match[], survey: Survey, situation: Situation): CloudVolume[] {
+  const unchosen = matches.filter(({ claim, own }) => !isChosen(own?.cloud, claim));
+  return withDoubtfulTag(disksTaken(unchosen, situation), survey);
+}
+
+/** The same for disks that are to get a PersistentVolume. A claim that is Pending takes that at once. */
+export function disksBorrowedFor(found: readonly Found[], survey: Survey): CloudVolume[] {
+  return withDoubtfulTag(found.filter((one) => !isChosen(diskIn(one), one.match.claim)).map(diskIn), survey);
+}
+
+/** The name of a PersistentVolume or of a claim does not say whose disk it is. */
+function isChosen(disk: CloudVolume | undefined, { chosen }: ExpectedClaim): boolean {
+  return chosen !== undefined && [disk?.id, disk?.snapshotId].includes(chosen);
+}
+
+function withDoubtfulTag(disks: readonly (CloudVolume | undefined)[], { cloud }: Survey): CloudVolume[] {
   const unclear = new Set(cloud?.unclear);
-  // the name of a PersistentVolume or of a claim does not say whose disk it is
-  const unchosen = matches.filter(
-    ({ claim: { chosen }, own }) => chosen === undefined || ![own?.cloud?.id, own?.cloud?.snapshotId].includes(chosen),
-  );
-  return disksTaken(unchosen, situation).flatMap((disk) =>
-    disk && disk.clusters.length > 0 && unclear.has(disk.id) ? disk : [],
-  );
+  return disks.flatMap((disk) => (disk && disk.clusters.length > 0 && unclear.has(disk.id) ? disk : []));
 }
 
 /** A PersistentVolume does not make the disk of another cluster ours: anybody can write one. `disks` have the tags of such clusters. */

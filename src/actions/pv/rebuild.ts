@@ -29,7 +29,7 @@ import { onEitherCluster } from '../scopes.ts';
 import { dumpedMembers } from './dumped-members.ts';
 import { otherDriverText, otherPolicyText, rebuiltAmong, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
-import { blockedByChoice, blockedByProtector } from './others-disks.ts';
+import { blockedByChoice, blockedByClusterTag, blockedByProtector, disksBorrowedFor } from './others-disks.ts';
 import { originalsOf } from './originals.ts';
 import { usesOfDisks, withoutVolumes } from './disk-uses.ts';
 import { blockedByFormat, mountsToMake } from './raw-disks.ts';
@@ -250,6 +250,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     blockedByNote(found, seen.survey, situation) ??
     blockedByChoice(found, seen.unasked, situation) ??
     blockedByProtector(found.map(diskIn), situation) ??
+    blockedByClusterTag(disksBorrowedFor(found, seen.survey), situation) ??
     blockedByFormat(mountsToMake(found), seen.uses, situation);
   if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));

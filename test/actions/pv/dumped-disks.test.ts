@@ -85,6 +85,17 @@ describe('a disk with the tags of another cluster, under a PersistentVolume from
     expect(await planIn(pvRebind, given, still, told)).toMatchObject(STOPPED);
   });
 
+  it.each([
+    ['nothing', {}, STOPPED],
+    ['the volume of the dump', { choices: { 'shop/repos': 'pv-0' } }, STOPPED],
+    ['the disk', { choices: { 'shop/repos': 'vol-0' } }, { effect: 'changes' }],
+    ['the lost cluster', { cluster: { ...cluster, lost: ['prod'] } }, { effect: 'changes' }],
+  ])('pv/rebuild on a cluster without disks, where a person has named %s', async (_, told, planned) => {
+    const dump = { path: '/runbooks/m/pv.yaml', text: JSON.stringify(writtenAt(OLD, dumped)) };
+    const still = { objects: around, volumes, files: [...files, dump] };
+    expect(await planIn(pvRebuild, given, still, { impactAt: START, ...told })).toMatchObject(planned);
+  });
+
   it('kube/apply stops before it makes a claim that a free volume on it would get', async () => {
     const free = pvObject({ claim: undefined, phase: 'Available' });
     const step = { path: 'm', namespace: 'shop', allow: ['PersistentVolumeClaim'] };
