@@ -47,9 +47,12 @@ function unreadNeed({ kind, namespace, name, by }: Need): Finding {
     : { state: 'ok', text: `${by} has started with ${kind} ${name}, which you may not read` };
 }
 
+/** Labels that say which program a pod runs. Others, such as `role` or `version`, may change while it runs. */
+const NAMING = /^(?:app|name|component|release|k8s-app|app\.kubernetes\.io\/(?:name|instance|component))$/;
+
 /**
- * One label in common is enough: a Service for the leader, or for a preview, may select no pod for a while. That does not hold where each Service
- * asks for a label of which each pod and workload has another value.
+ * A Service for the leader, or for a preview, may select no pod for a while, and is only named. It is in doubt if nothing has the labels that name
+ * its program, or if each Service asks for a label of which each pod and workload has another value.
  */
 async function servicesWithoutPods(
   names: readonly string[],
@@ -86,7 +89,12 @@ async function servicesWithoutPods(
       return [{ state: 'unseen', text, look }];
     }
     const isMet = wanted.some(([key, value]) => labelled.some(({ labels }) => fieldOf(labels, key) === value));
-    if (isMet && !isCutOff) return [];
+    const naming = wanted.filter(([key]) => NAMING.test(key));
+    const hasProgram = labelled.some(({ labels }) => naming.every(([key, value]) => fieldOf(labels, key) === value));
+    if (isMet && hasProgram && !isCutOff)
+      return selected.length > 0
+        ? []
+        : [{ state: 'ok', text: `Service ${namespace}/${name} is there, and selects no pod now` }];
     const text = `Service ${namespace}/${name} selects no pod, and no workload would make one. Is that right?`;
     return [{ state: 'unseen', text, look }];
   });

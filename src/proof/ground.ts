@@ -10,17 +10,7 @@ import { deletingTwins } from '../inventory/twins.ts';
 import { ec2VolumeIdOf, isFolder } from '../inventory/volume-handle.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
 import type { CloudSnapshot, CloudVolume } from '../ports/disks.ts';
-
-/** How claims are called that Kubernetes makes for each pod of a workload: `web-5d9f-x2x8p-cache` ends with `-cache`. */
-export interface Scratch {
-  readonly pod: string;
-  readonly end: string;
-}
-
-/** The name of a pod without what controllers add: a number, or a hash and five random letters (apimachinery `rand.SafeEncodeString`). */
-export function workloadIn(pod: string): string {
-  return pod.replace(/(?:-(?:[bcdfghj-np-tv-xz24-9]{4,10}|\d+)){1,2}$/, '');
-}
+import { type Scratch, wasScratch } from './scratch.ts';
 
 /** What the claims of a namespace stand on. */
 export interface Ground {
@@ -99,25 +89,6 @@ export interface Indexed extends Omit<Ground, 'claims' | 'volumes' | 'cloud' | '
   readonly left: ReadonlyMap<string, readonly PvFacts[]>;
   /** Bound claims of before the disaster that no pod uses, by `endOf` their name. */
   readonly unused: ReadonlyMap<string, readonly ClaimFacts[]>;
-}
-
-/** What a controller has added to the name of a pod, by its form: `-N` for a number, `-H-R` for a hash and five random letters. */
-function suffixFormOf(pod: string): string {
-  return pod
-    .slice(workloadIn(pod).length)
-    .replace(/-\d{1,4}$/, '-N')
-    .replace(/-[a-z\d]{5}$/, '-R')
-    .replaceAll(/[a-z\d]+/g, 'H');
-}
-
-/** Whether a claim of that name was the generic ephemeral volume of an earlier pod of the same workload. Nothing of it is meant to last. */
-export function wasScratch(name: string, scratch: readonly Scratch[]): boolean {
-  return scratch.some(({ pod, end }) => {
-    const stem = name.slice(0, -end.length);
-    // `web-cache` and `web-psql-cache` are no claims of a pod of Deployment `web`
-    const isSibling = workloadIn(stem) === workloadIn(pod) && suffixFormOf(stem) === suffixFormOf(pod);
-    return name.endsWith(end) && isSibling;
-  });
 }
 
 export function indexOf({ volumes, cloud, namespace, scratch, ...rest }: Ground): Indexed {

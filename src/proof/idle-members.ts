@@ -7,23 +7,12 @@ import { ordinalOf, type PodFacts } from '../inventory/workloads.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject } from '../ports/read-world.ts';
 import type { Ground } from './ground.ts';
-import type { FromManifests } from './manifests.ts';
 import type { Meant } from './workloads.ts';
 
 type Place = Pick<Ground, 'namespace' | 'claims' | 'mounted'>;
 
-/** Databases and StatefulSets that run, but without some of their members. */
-export function idleMemberFindings(
-  { operated, unsized }: Pick<FromManifests, 'operated' | 'unsized'>,
-  place: Place,
-  pods: readonly PodFacts[],
-  since: string | undefined,
-): Finding[] {
-  return [...ofDatabases(operated, place, pods, since), ...unsized.flatMap((set) => ofSet(set, place, pods, since))];
-}
-
 /** Claims have come back for more members than the set runs, and its manifest does not say how many it needs. */
-function ofSet(
+export function idleSetFindings(
   set: Meant,
   { namespace, claims }: Place,
   pods: readonly PodFacts[],
@@ -51,8 +40,8 @@ function stemOf(name: string): string | undefined {
   return /^(.+)-\d+$/.exec(name)?.[1];
 }
 
-/** They lack members, or do not use claims that came back for them. */
-function ofDatabases(
+/** Databases that run, but lack members, or do not use claims that came back for them. */
+export function idleDatabaseFindings(
   databases: readonly KubeObject[],
   { namespace, claims, mounted }: Place,
   pods: readonly PodFacts[],

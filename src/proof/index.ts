@@ -21,25 +21,26 @@ import { withVolumesFlags } from '../model/volumes-command.ts';
 import type { Finding, RecoveredPlace } from '../model/proof.ts';
 import type { Prover, Recovered } from '../ports/prover.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import { type KubeObject, type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { type KubeReader, type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { applicationsOf, applicationsOnHub, ARGO } from './applications.ts';
 import { broughtFindings, expectedFindings } from './brought.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
-import { isOfOnePod } from '../inventory/work-claims.ts';
 import { endangeredFindings } from './endangered.ts';
-import { diskOf, type Scratch } from './ground.ts';
+import { diskOf } from './ground.ts';
 import { folderFindings } from './folders.ts';
-import { idleMemberFindings } from './idle-members.ts';
+import { idleDatabaseFindings, idleSetFindings } from './idle-members.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { misusedFindings } from './misused-disks.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
+import { newSecretFindings } from './new-secrets.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { findingsAmong, deployerFindings, unlistedFinding } from './deployers.ts';
 import { overwrittenFindings } from './overwritten.ts';
 import { patroniFindings } from './patroni.ts';
 import { leftBehind } from './unnamed-cluster.ts';
+import { scratchOf } from './scratch.ts';
 import { splitFindings } from './split-zones.ts';
 import { unattachedFindings } from './unattached.ts';
 import { unmountedFindings } from './unmounted.ts';
@@ -213,7 +214,8 @@ async function claimsIn(
   const sources = await firstSources(direct, world.cloud, since);
   const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
   const lost = endpoint === 'cluster' ? (cluster?.lost ?? []) : [];
-  const [scratch, now] = [found.flatMap((one) => one.scratch ?? []), targetTime(world)];
+  const scratch = [...found.flatMap((one) => one.scratch ?? []), ...said.scratchIn(namespace)];
+  const now = targetTime(world);
   const place = { namespace, claims, volumes: owned, sources, choices, nodes, mounted, lost, now, scratch };
   const left = { ...place, strays, disks: cloud, dumped: said.dumped, began, setAside, givenUp };
   const missing =
@@ -262,11 +264,13 @@ async function claimsIn(
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
-  const ofPods = recovered.onlyData ? [] : [...waiting, ...idleMemberFindings(said, place, pods, from)];
+  const ofPods = recovered.onlyData ? [] : [...waiting, ...idleDatabaseFindings(said.operated, place, pods, from)];
+  // such a set does not grow by itself, so this counts before users are let in
+  const idle = said.unsized.flatMap((set) => idleSetFindings(set, place, pods, from));
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
-  return [gone, missing, harmed, copied, ofPods, refused, stand, crossed].flat();
+  return [gone, missing, harmed, copied, ofPods, idle, refused, stand, crossed].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */
@@ -293,13 +297,6 @@ function boundByHand(
       .map(({ volumeName }) => volumeName),
   );
   return new Set(volumes.map(({ name }) => name).filter((name) => earlier.has(name)));
-}
-
-/** The volume of such a claim lives and ends with its pod, whose name the claim begins with. */
-function scratchOf(claim: KubeObject): Scratch | undefined {
-  const { metadata } = claim;
-  const pod = metadata.ownerReferences?.find(({ kind }) => kind === 'Pod')?.name;
-  return pod === undefined || !isOfOnePod(claim) ? undefined : { pod, end: metadata.name.slice(pod.length) };
 }
 
 async function disksOf(ids: readonly string[], { cloud }: ReadWorld): Promise<readonly CloudVolume[] | undefined> {
@@ -360,7 +357,8 @@ async function workloadsIn(
     .filter((pod) => !isNamedOnly && pod.folders.length > 0)
     .map((pod) => ({ ...pod, isPinned: listed.some((one) => one.isPinned && isMadeBy(pod, one)) }));
   const folders = folderFindings(namespace, placed, since, kube);
-  const others = await Promise.all([releaseFindings(namespace, said.releases, kube), connections, folders]);
+  const secrets = newSecretFindings(namespace, isNamedOnly ? ours : listed, since, kube);
+  const others = await Promise.all([releaseFindings(namespace, said.releases, kube), connections, folders, secrets]);
   // a dump and the manifests may both have the resource
   const once = new Map(idle.map((one) => [`${one.kind} ${one.name}`, one]));
   const stopped = await Promise.all([...once.values()].map((one) => withoutPods(one, namespace, said.operated, kube)));

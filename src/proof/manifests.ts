@@ -12,6 +12,7 @@ import { claimNamesIn } from '../inventory/workloads.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
+import { type Scratch, scratchOfWorkload } from './scratch.ts';
 import { isWorkload, type Meant, meantBy } from './workloads.ts';
 
 /** One for which an operator makes pods. */
@@ -51,6 +52,8 @@ export interface FromManifests {
   readonly mountClaims: boolean;
   /** Claims that their pods name, also those of jobs that do not run now. */
   readonly claimNames: ReadonlySet<string>;
+  /** The generic ephemeral volumes of their workloads. A workload without a namespace is in the given one. */
+  readonly scratchIn: (namespace: string) => Scratch[];
   /** One for each path that cannot be read: what is missing then, nobody can tell. */
   readonly unread: readonly Finding[];
 }
@@ -102,6 +105,8 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     }),
     mountClaims: /"(?:claimName|volumeClaimTemplates)"/.test(specs),
     claimNames: new Set(claimNamesIn(objects)),
+    scratchIn: (namespace) =>
+      objects.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace).flatMap(scratchOfWorkload),
   };
 }
 

@@ -11,8 +11,9 @@ import type { CloudReader, CloudVolume } from '../ports/disks.ts';
 import { isReleasedSince, LATELY, recentSnapshots } from '../inventory/lately.ts';
 import { movedDisksIn, movedDiskText } from '../inventory/work-disks.ts';
 import type { KubeReader } from '../ports/read-world.ts';
-import { isSince, type Scratch, wasScratch } from './ground.ts';
+import { isSince } from './ground.ts';
 import { onlyBackedUp } from './only-backed-up.ts';
+import { type Scratch, wasScratch } from './scratch.ts';
 
 interface Place {
   readonly namespace: string;
@@ -47,7 +48,8 @@ interface Place {
 export async function missingFindings(all: Place, cloud: CloudReader, kube: KubeReader): Promise<Finding[]> {
   const lasts = ({ claim }: { readonly claim?: { readonly namespace: string; readonly name: string } }): boolean =>
     claim?.namespace !== all.namespace || !wasScratch(claim.name, all.scratch);
-  const place = { ...all, volumes: all.volumes.filter(lasts), strays: all.strays.filter(lasts) };
+  const dumped = all.dumped.filter((claim) => lasts({ claim }));
+  const place = { ...all, dumped, volumes: all.volumes.filter(lasts), strays: all.strays.filter(lasts) };
   return [
     ...youngerThanSaid(place),
     ...leftAside(place),

@@ -3,7 +3,7 @@ import type { PvFacts } from '../inventory/persistent-volume.ts';
 import { unlessForbidden } from '../inventory/unless-forbidden.ts';
 import type { Finding } from '../model/proof.ts';
 import type { KubeReader } from '../ports/read-world.ts';
-import { type Scratch, wasScratch } from './ground.ts';
+import { type Scratch, wasScratch } from './scratch.ts';
 import { refusedFinding } from './refused.ts';
 
 interface Place {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { claimFactsOf } from '../../src/inventory/claim.ts';
 import { podFactsOf } from '../../src/inventory/workloads.ts';
-import { idleMemberFindings } from '../../src/proof/idle-members.ts';
+import { idleDatabaseFindings } from '../../src/proof/idle-members.ts';
 import { make } from '../consequences/objects.ts';
 import { claimObject, podObject } from '../inventory/objects.ts';
 
@@ -12,11 +12,6 @@ it.each([
   const claim = 'data-0-bus-broker-0';
   const ground = { namespace: 'shop', claims: [claimFactsOf(claimObject({ name: claim }))], mounted: new Set([claim]) };
   const pods = [podFactsOf(podObject({ claim, phase }))];
-  const found = idleMemberFindings(
-    { operated: [make('kafka.strimzi.io/v1 Kafka shop/bus')], unsized: [] },
-    ground,
-    pods,
-    undefined,
-  );
+  const found = idleDatabaseFindings([make('kafka.strimzi.io/v1 Kafka shop/bus')], ground, pods, undefined);
   expect(found.filter(({ text }) => text.includes('status.clusterId'))).toHaveLength(count);
 });

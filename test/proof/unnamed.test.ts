@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { KubeObject } from '../../src/ports/read-world.ts';
 import type { Recovered } from '../../src/ports/prover.ts';
-import { workloadIn } from '../../src/proof/ground.ts';
+import { workloadIn } from '../../src/proof/scratch.ts';
 import { prove } from '../../src/proof/index.ts';
 import { volumesBefore } from '../../src/proof/volumes-before.ts';
 import { meantBy, workloadFindings, workloadOf } from '../../src/proof/workloads.ts';

@@ -23,7 +23,11 @@ async function wrongWith(spec: JsonObject, createdAt: string, ...more: KubeObjec
   ];
   const files = [{ ...set, spec }, ...more].map((one, at) => ({ path: `/m/${at}.yaml`, text: JSON.stringify(one) }));
   const objects = [claim, volume, set, readyPod('db-0'), ...third];
-  return wrongIn(await look({ objects, volumes: [disk('vol-0'), disk('vol-2')], files }, ['/m']));
+  const still = { objects, volumes: [disk('vol-0'), disk('vol-2')], files };
+  const wrong = wrongIn(await look(still, ['/m']));
+  // the look before users are let in says the same
+  expect(wrongIn(await look(still, ['/m'], { onlyData: true }))).toEqual(wrong);
+  return wrong;
 }
 
 it('doubts a set without replicas that runs fewer members than have got their claims back', async () => {
