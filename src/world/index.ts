@@ -176,8 +176,9 @@ function untold(error: unknown): undefined {
 function notConfigured(target: string): never {
   throw new DrctlError('NotConfigured', 'user', `target ${target} has no AWS region, so drctl cannot reach EC2`, {
     nextSteps: [
-      `give it a region: repeat its "drctl target add ${target}" with --region REGION. Without disks in AWS, start namespace-deleted or cluster-lost with --param ebs=false`,
+      `give it a region: repeat its "drctl target add ${target}" with --region REGION`,
       'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',
+      'only namespace-deleted and cluster-lost can leave all such steps out from the start: --param ebs=false',
     ],
   });
 }

@@ -30,7 +30,7 @@ it('tells a step that was interrupted in its work from one that only waited for 
   expect(unfinishedLines(state, 120)).toEqual([
     'HALF DONE Delete the new claims: 1 change done; the result of 1 change is not known. A resume does the rest that was',
     '          approved without asking again. If a deletion was approved, it does that too.',
-    'NOT BEGUN Wait for the quorum (shop).',
+    'NOT DONE  Wait for the quorum (shop): it has changed nothing.',
   ]);
   expect(waitingTexts(state, state.waitingFor)).toEqual(['Read one record.']);
 });
@@ -113,10 +113,9 @@ it.each([
   expect(lastScreen(...events)).not.toContain('STILL OFF');
 });
 
-it('a step whose change was refused has begun', () => {
+it('a step whose change was refused says that it was tried', () => {
   const text = lastScreen(begun('aside', 'a', retain('pv-1')), ended('aside', 'a', 'not-performed'));
   expect(text).toContain('NOT DONE  Delete the new claims: it was tried');
-  expect(text).not.toContain('NOT BEGUN');
 });
 
 it('NOT PROVEN tells the known losses before a person accepts it', () => {

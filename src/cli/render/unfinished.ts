@@ -8,10 +8,7 @@ import { UNDONE } from '../../model/journal.ts';
 import { labelOf } from '../../model/object-ref.ts';
 import { section } from './layout.ts';
 
-/**
- * Where a run rests: what is half done, which may keep a service down, and what has not begun, where all is as before. A step that
- * only waited for an answer has begun nothing.
- */
+/** Where a run rests: what is half done, which may keep a service down, and what is not done, where all is as before. */
 export function unfinishedLines(state: RunState, width: number): string[] {
   const steps = Object.values(state.steps);
   const about = (label: string, which: (step: StepState) => boolean, what: (step: StepState) => string): string[] =>
@@ -24,14 +21,8 @@ export function unfinishedLines(state: RunState, width: number): string[] {
     ...about('HALF DONE', isHalfDone, (step) => `: ${farText(step)}${restText(state, step)}`),
     ...about(
       'NOT DONE',
-      (step) => isUnchanged(state, step) && wasTried(step),
-      () => ': it was tried, without success',
-    ),
-    ...about(
-      'NOT BEGUN',
-      (step) => isUnchanged(state, step) && !wasTried(step),
-      ({ id }) =>
-        state.answers.findLast(({ step }) => step === id)?.answer.value === 'no' ? ': the answer was no' : '',
+      (step) => isUnchanged(state, step),
+      (step) => `: ${whyUnchanged(state, step)}`,
     ),
     ...about(
       'DIFFERENT',
@@ -56,8 +47,10 @@ export function waitingTexts(state: RunState, waitingFor: readonly string[]): st
   return waitingFor.filter((id) => !said.some((step) => step.id === id)).map((id) => `${titleOfStep(state, id)}.`);
 }
 
-function wasTried({ changes }: StepState): boolean {
-  return changes.some(({ begun }) => !isTask(begun.change));
+function whyUnchanged({ answers }: RunState, { id, changes }: StepState): string {
+  if (changes.some(({ begun }) => !isTask(begun.change))) return 'it was tried, without success';
+  const isDeclined = answers.findLast(({ step }) => step === id)?.answer.value === 'no';
+  return isDeclined ? 'the answer was no' : 'it has changed nothing';
 }
 
 function isHalfDone(step: StepState): boolean {
