@@ -9,6 +9,9 @@ export default defineConfig({
     disableConsoleIntercept: true,
     // Much of the suite waits for real processes and real clocks: more files at once than cores, even on two.
     maxWorkers: 3,
+    // A process for each file spent half of the time on imports. So a file must leave its process as it found it.
+    isolate: false,
+    unstubEnvs: true,
     testTimeout: 120_000,
     hookTimeout: 120_000,
     // A machine that builds Kubernetes beside the tests lets a process wait for seconds.

@@ -39,6 +39,8 @@ export class Bench {
   readonly #done: Change[] = [];
 
   static async lay(law: LawWorld): Promise<Bench> {
+    // another test file in this process may have left a request that nobody answers
+    unanswered.clear();
     const dir = mkdtempSync(join(tmpdir(), 'drctl-laws-'));
     const sandbox = await Sandbox.start({ dir });
     await law.lay(sandbox);

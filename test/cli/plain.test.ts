@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { useColour, widthOf } from '../../src/cli/host-of.ts';
 import { createNdjsonHost } from '../../src/cli/hosts/ndjson.ts';
 import { createPlainHost, textOf } from '../../src/cli/hosts/plain.ts';
@@ -126,15 +126,12 @@ describe('every line of a page', () => {
   });
 
   it('is coloured on a terminal only, and not against NO_COLOR', () => {
-    const before = process.env['NO_COLOR'];
-    delete process.env['NO_COLOR'];
-    process.env['TERM'] = 'xterm';
+    vi.stubEnv('NO_COLOR', undefined);
+    vi.stubEnv('TERM', 'xterm');
     expect(useColour({ isTTY: true })).toBe(true);
     expect(useColour({ isTTY: false })).toBe(false);
-    process.env['NO_COLOR'] = '1';
+    vi.stubEnv('NO_COLOR', '1');
     expect(useColour({ isTTY: true })).toBe(false);
-    if (before === undefined) delete process.env['NO_COLOR'];
-    else process.env['NO_COLOR'] = before;
   });
 });
 

@@ -3,24 +3,18 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import type { Duplicate } from '../../src/duplicates/explain.ts';
 import { findDuplicates, type DuplicatesInput, type DuplicatesReport } from '../../src/operations/duplicates.ts';
 import { manifestsOnDisk } from '../../src/world/manifest-files.ts';
 import { forkOf, notCheckedOut, manifestsAt } from '../../src/world/git-manifests.ts';
-
-const made: string[] = [];
-
-afterEach(() => {
-  for (const path of made.splice(0)) rmSync(path, { recursive: true, force: true });
-});
 
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 
 /** A temporary repository with these files; it goes away with the test. */
 export function folderOf(files: Files): string {
   const root = mkdtempSync(join(tmpdir(), 'drctl-duplicates-'));
-  made.push(root);
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   mkdirSync(join(root, '.git'));
   writeFiles(root, files);
   return root;

@@ -356,7 +356,7 @@ describe('kustomizations that cannot be followed', () => {
       'k40/web.yaml': web,
     };
     expect((await reportOf(files)).unreadable.length).toBeGreaterThan(0);
-  }, 60_000);
+  });
 });
 
 describe('charts that are not rendered', () => {

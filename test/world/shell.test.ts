@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { runCommand } from '../../src/world/shell.ts';
 
 const node = process.execPath;
@@ -25,13 +25,12 @@ test('exit code, both streams, input and directory', async () => {
 });
 
 test('sees little of our environment, and what the step gives it', async () => {
-  process.env['AWS_SECRET_ACCESS_KEY'] = 'hunter2';
+  vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'hunter2');
   const answer = await runCommand({
     argv: script('console.log(JSON.stringify(process.env))'),
     timeoutMs: 10_000,
     env: { STEP: 'a' },
   });
-  delete process.env['AWS_SECRET_ACCESS_KEY'];
   const seen = JSON.parse(answer.stdout) as Record<string, string>;
   expect(seen).toMatchObject({ STEP: 'a', PATH: process.env['PATH'] });
   expect(answer.stdout).not.toContain('hunter2');
