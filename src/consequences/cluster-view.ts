@@ -32,6 +32,8 @@ export interface Looked {
   readonly cluster?: OwnCluster | undefined;
   /** What the API server says that an applied manifest comes to: it also takes fields away that are no longer in it. */
   readonly applied?: ReadonlyMap<Change, KubeObject>;
+  /** Where the application controller of Argo CD does not run. Looked at only before an Application is written. */
+  readonly argocdDown?: ReadonlySet<Thing['endpoint']>;
 }
 
 /** The objects on which data depends, as they are after the Changes that were taken in so far. */
@@ -51,6 +53,7 @@ export class ClusterView {
   readonly now: number;
   readonly cluster: OwnCluster | undefined;
   readonly applied: ReadonlyMap<Change, KubeObject>;
+  readonly argocdDown: ReadonlySet<Thing['endpoint']>;
   readonly #apart: boolean;
   readonly #unread: ReadonlySet<string>;
 
@@ -72,6 +75,7 @@ export class ClusterView {
     this.now = now;
     this.cluster = cluster;
     this.applied = applied;
+    this.argocdDown = unseen.argocdDown ?? new Set();
     this.#apart = apart;
   }
 

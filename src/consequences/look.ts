@@ -17,6 +17,7 @@ import {
   type ReadWorld,
   targetTime,
 } from '../ports/read-world.ts';
+import { isControllerDown, settingsIn } from './argocd-installation.ts';
 import { bindingsOfNewRoles } from './bindings.ts';
 import { claimsBehind } from './closed-namespaces.ts';
 import { definitionsOf, deployedDefinitions, ownedDefinitions } from './definitions.ts';
@@ -24,7 +25,6 @@ import { heldByOwnerAmong } from './held-by-owner.ts';
 import { labelledDatabases } from './labelled-databases.ts';
 import { deployersOnHub, showsArgocd } from './hub.ts';
 import { ClusterView, type HiddenOwner } from './cluster-view.ts';
-import { SETTINGS } from './rules/argocd-tracking.ts';
 import { placesOfClaims } from './rules/claim-makers.ts';
 import { FREE, LOOSE_DISK } from './rules/empty-volumes.ts';
 import { isCustom } from '../inventory/custom-kinds.ts';
@@ -57,6 +57,7 @@ export async function lookAround(
   const closed = new Set<string>();
   const unread = new Set<string>();
   const failed = new Map<string, DrctlError>();
+  const argocdDown = new Set<Thing['endpoint']>();
   // a target that names no other Argo CD has one reader for both
   const apart = world.kube('cluster') !== world.kube('argocd');
   const touchesArgo = apart && changes.some(({ object }) => object.endpoint === 'argocd');
@@ -80,6 +81,7 @@ export async function lookAround(
     listed.push(await bindingsOfNewRoles(changes, kube), await waitingTasks(changes, listed.flat(), kube));
     listed.push(await jobsThere(changes, listed.flat(), kube));
     const settings = await settingsIn(changes, listed.flat(), kube);
+    if (await isControllerDown(here, settings, kube)) argocdDown.add(endpoint);
     const read = [...listed.flat(), ...claimsBehind(closed, listed.flat()), ...written, ...settings];
     const there = read.map((object): Thing => ({ endpoint, object }));
     const databases = await labelledDatabases(there, changes, kube);
@@ -106,7 +108,7 @@ export async function lookAround(
   const applied = await appliedOf(changes, world);
   const known = await withStrays(things, changes, world, cluster);
   const now = targetTime(world);
-  return new ClusterView({ now, cluster, things: known, hidden, closed, unread, failed, apart, applied });
+  return new ClusterView({ now, cluster, things: known, hidden, closed, unread, failed, apart, applied, argocdDown });
 }
 
 /**
@@ -229,21 +231,6 @@ export function readerOfListed(world: ReadWorld): (named: Thing) => Promise<Thin
     if (!isCustom(apiVersion, kind) && !READ_ONE_BY_ONE.has(kind)) return named;
     return ((await limit(() => ifSeen(read(named)))) ?? { thing: named }).thing;
   };
-}
-
-/** They say how Argo CD knows its own objects. They lie beside its Applications. */
-async function settingsIn(
-  changes: readonly Change[],
-  listed: readonly KubeObject[],
-  kube: KubeReader,
-): Promise<KubeObject[]> {
-  const isArgo = (apiVersion = ''): boolean => groupOf(apiVersion) === 'argoproj.io';
-  const written = changes.filter(({ object }) => isArgo(object.apiVersion)).flatMap(({ object }) => object.namespace ?? []); // prettier-ignore
-  const all = listed.flatMap((one) => (isArgo(one.apiVersion) ? (one.metadata.namespace ?? []) : []));
-  const found = [...new Set([...written, ...all])].map((namespace) =>
-    kube.get({ apiVersion: 'v1', kind: 'ConfigMap', name: SETTINGS, namespace }).catch(unlessForbidden),
-  );
-  return (await Promise.all(found)).filter((one) => one !== undefined);
 }
 
 /** By dry run. Where that is refused, what the Change says of itself has to do. */

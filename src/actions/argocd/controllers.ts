@@ -1,4 +1,5 @@
-import { fieldOf, listAt, numberAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { runsProgram } from '../../inventory/argocd-programs.ts';
+import { numberAt } from '../../inventory/fields.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
 import { operatorOver } from '../applied-again.ts';
@@ -43,7 +44,7 @@ export async function controllersIn(kube: KubeReader, namespace: string, situati
   ]);
   const sets = programAmong(deployments, 'applicationset-controller');
   const applications = programAmong([...statefulSets, ...deployments], 'application-controller');
-  const others = deployments.filter((one) => one !== sets && isCalled(one, 'applicationset-controller'));
+  const others = deployments.filter((one) => one !== sets && runsProgram(one, 'applicationset-controller'));
   return {
     moreSets: others.map((one) => factsOf(one, situation)).filter(({ replicas }) => replicas > 0),
     ...(sets && { sets: factsOf(sets, situation) }),
@@ -53,24 +54,12 @@ export async function controllersIn(kube: KubeReader, namespace: string, situati
 
 /** An earlier installation may have left one without replicas. The one that drctl has stopped counts, else the one that runs. */
 function programAmong(objects: readonly KubeObject[], end: string): KubeObject | undefined {
-  const all = objects.filter((one) => isCalled(one, end));
+  const all = objects.filter((one) => runsProgram(one, end));
   return (
     all.find(({ metadata }) => metadata.annotations?.[FROZEN] !== undefined) ??
     all.find((one) => numberAt(one, 'spec', 'replicas') !== 0) ??
     all[0]
   );
-}
-
-function isCalled(object: KubeObject, end: string): boolean {
-  const labels = fieldOf(object, 'spec', 'template', 'metadata', 'labels');
-  const words = listAt(object, 'spec', 'template', 'spec', 'containers')
-    .flatMap((one) => [...textsAt(one, 'command'), ...textsAt(one, 'args')])
-    .flatMap((one) => one.split(' '));
-  const names = [
-    object.metadata.name,
-    ...['name', 'component'].map((key) => textAt(labels, `app.kubernetes.io/${key}`)),
-  ];
-  return names.some((name) => name?.endsWith(end)) || words.some((word) => word.split('/').at(-1) === `argocd-${end}`);
 }
 
 function factsOf(object: KubeObject, situation: Situation): ControllerFacts {

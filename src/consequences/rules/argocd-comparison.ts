@@ -90,13 +90,13 @@ const WHEN_ASKED = 10 * 60_000;
 
 /**
  * Whether an Application knows what its source holds, at the moment in which it begins to prune. One that drctl has stopped may have
- * missed a commit: it has to be asked first, as `argocd/unfreeze` does.
+ * missed a commit, and so may one whose controller does not run. It has to be asked first, as `argocd/unfreeze` does.
  */
-export function isComparedOfLate(was: Thing, is: Thing, { now }: ClusterView): boolean {
+export function isComparedOfLate(was: Thing, is: Thing, { now, argocdDown }: ClusterView): boolean {
   if (!isCompared(is) || isSkipped(was)) return false;
   const { annotations = {} } = was.object.metadata;
   const isAsked = annotations[UNFREEZING] !== undefined;
-  if (annotations[HOLD_NOTES.freeze] !== undefined && !isAsked) return false;
+  if (!isAsked && (annotations[HOLD_NOTES.freeze] !== undefined || argocdDown.has(is.endpoint))) return false;
   // The last Change of an unfreeze takes its note off, and waits for the answer. For any other Change an open request says nothing.
   if (isAsked && annotations['argocd.argoproj.io/refresh'] !== undefined)
     return is.object.metadata.annotations?.[UNFREEZING] === undefined;
