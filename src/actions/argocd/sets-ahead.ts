@@ -4,7 +4,7 @@ import type { Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { Whose } from './clusters.ts';
 
-/** The names of ApplicationSets that may make an Application for the target's cluster next. */
+/** The names of ApplicationSets, by what their controller may do next. */
 export interface SetsAhead {
   /**
    * They have none for this cluster. A set without any Application counts always. One with Applications of other clusters counts where
@@ -13,6 +13,8 @@ export interface SetsAhead {
   readonly emptySets: readonly string[];
   /** Those, and all others of which nobody knows in which namespace they deploy next. */
   readonly unforeseenSets: readonly string[];
+  /** They switch auto-sync on for each of their Applications, whatever a person has set there. */
+  readonly syncingSets: readonly string[];
 }
 
 interface Made {
@@ -37,11 +39,20 @@ export function setsAhead(
     overrides.some(({ guard }) => guard === 'other-clusters:all');
   const namesOf = (isMeant: (set: KubeObject) => boolean) => sets.filter(isMeant).map(({ metadata }) => metadata.name);
   return {
+    syncingSets: namesOf(switchesSyncOn),
     emptySets: namesOf((set) => isEmpty(set, mayBeDeserted && isDecided)),
     unforeseenSets: namesOf(
       (set) => isEmpty(set, mayBeDeserted) || (findsNamespaces(set) && mayDeployHere(set, whose)),
     ),
   };
+}
+
+/** A patch or a list of ignored fields may leave auto-sync off, and so does RollingSync (argo-cd docs: Controlling-Resource-Modification). */
+function switchesSyncOn({ spec }: KubeObject): boolean {
+  const automated = fieldOf(spec, 'template', 'spec', 'syncPolicy', 'automated');
+  const exceptions = JSON.stringify(['templatePatch', 'ignoreApplicationDifferences'].map((one) => fieldOf(spec, one)));
+  const isOn = automated !== undefined && automated !== null && fieldOf(automated, 'enabled') !== false;
+  return isOn && !exceptions.includes('syncPolicy') && textAt(spec, 'strategy', 'type') !== 'RollingSync';
 }
 
 /** Its generators search Git or clusters, and its namespace comes from what they find. Only a list says what comes next. */

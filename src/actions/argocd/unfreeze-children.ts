@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { clusterLabelOf } from '../../inventory/argocd-destination.ts';
 import { lastAppliedOf } from '../../inventory/deployed.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { noteOf } from '../../inventory/freeze-note.ts';
-import type { ApplicationFacts } from './survey.ts';
+import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 import { isOursAlone, lookHint, prunes, type Reason, reasonOf, STATEFUL } from './unfreeze-reasons.ts';
 
 /**
@@ -43,7 +44,8 @@ function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[
   const isOff = policyOf(child) === null;
   // the step has Argo CD compare a frozen child again, and stops if that fails
   const blind = isOff || child.frozen === undefined ? child.blind : undefined;
-  if (first === undefined && blind === undefined) return [];
+  if (first === undefined && blind === undefined)
+    return isOff && isOfOthers(child) ? [switchedOn(child, `the sync of ${parent.name}`)] : [];
   const harm =
     first === undefined
       ? `Nobody knows what it would prune: Argo CD could not compare it with its source (${blind ?? ''})`
@@ -54,4 +56,23 @@ function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[
   const advice = isOff ? 'switch its auto-sync off in Git too' : 'check that Git has no prune for it either';
   const next = [`mend its source, or ${advice}`, lookHint(child)];
   return [reasonOf(child, { name: 'child', overridable: true, found: [...labels, blind ?? ''], because, next })];
+}
+
+/** While the ApplicationSet controller was stopped, a person could switch an Application of a set off. The step starts that controller. */
+export function startedBySets({ all, syncingSets }: ArgoSurvey): Reason[] {
+  return all
+    .filter((one) => !one.acts && isOfOthers(one) && syncingSets.includes(one.set ?? ''))
+    .map((one) => switchedOn(one, `the controller of ApplicationSet ${one.set ?? ''}`));
+}
+
+/** It may deploy to another cluster, and drctl has not stopped it. */
+function isOfOthers({ cluster, frozen }: ApplicationFacts): boolean {
+  return cluster !== 'own' && frozen === undefined;
+}
+
+function switchedOn(one: ApplicationFacts, by: string): Reason {
+  const cluster = clusterLabelOf(one.to);
+  const because = `Application ${one.name} deploys to ${cluster}, and somebody has switched its auto-sync off. After this step ${by} may switch it on again. Ask its owner. Go on all the same?`;
+  const reason = reasonOf(one, { name: 'other-cluster', overridable: true, found: cluster, because, next: [] });
+  return { ...reason, guard: { ...reason.guard, asks: true } };
 }

@@ -24,7 +24,7 @@ import {
   scopeInput,
   surveyArgo,
 } from './survey.ts';
-import { startedByParents } from './unfreeze-children.ts';
+import { startedByParents, startedBySets } from './unfreeze-children.ts';
 import { itemsOf } from './unfreeze-items.ts';
 import {
   childElsewhere,
@@ -211,6 +211,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     ...applications.flatMap((one) => intoOtherCluster(one, survey.all)),
     ...applications.flatMap((one) => childElsewhere(one, survey.all, situation)),
     ...startedByParents(applications, survey.all),
+    ...(startsSets(survey) ? startedBySets(survey) : []),
     ...(ofSets ? [ofSets] : []),
     ...rolledOut(survey).flatMap(
       ({ name, namespaces }) =>
