@@ -10,7 +10,8 @@ import { foldRun } from '../journal/fold.ts';
 import type { Consent, ScenarioAnswers } from '../operations/consent.ts';
 import { loadRunbook, parametersFor, type LoadedRunbook } from '../operations/load-runbook.ts';
 import { resume } from '../operations/resume.ts';
-import { run } from '../operations/run.ts';
+import { keepsVolumes, run } from '../operations/run.ts';
+import { withWayToKeep } from '../operations/way-to-protect.ts';
 import type { GivenImpact } from '../operations/impact.ts';
 import { findRun } from '../operations/runs.ts';
 import type { Toolbox } from '../operations/toolbox.ts';
@@ -76,12 +77,14 @@ export async function runCommand(name: string, flags: RunFlags): Promise<void> {
       if (local !== undefined) chosen.host.tell({ code: 'warning', level: 'warning', data: { because: local } });
       const loaded = loadRunbook(name, tools);
       const scenario = scenarioAt(target, flags);
-      const parameters = () =>
-        parametersFor(
-          loaded.runbook,
-          { ...scenarioParameters(scenario, loaded.runbook.name), ...givenParameters(flags) },
-          parametersFile(flags),
-        );
+      const given = { ...scenarioParameters(scenario, loaded.runbook.name), ...givenParameters(flags) };
+      const parameters = () => {
+        try {
+          return parametersFor(loaded.runbook, given, parametersFile(flags));
+        } catch (error) {
+          throw keepsVolumes(loaded.runbook, tools) ? withWayToKeep(error, target, given['namespace'] ?? '') : error;
+        }
+      };
       const typed = {
         runbook: loaded.runbook.name,
         target: target.name,

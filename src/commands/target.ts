@@ -36,7 +36,8 @@ export class TargetAdd extends BaseCommand {
     'aws-endpoint': Flags.string({ summary: 'Another EC2/STS endpoint, for tests', helpValue: 'URL' }),
     login: Flags.string({ summary: 'The command that renews credentials, printed when they expire' }),
     namespace: Flags.string({
-      summary: 'A namespace that drctl may write in, repeated; without it: all of them',
+      summary:
+        'A namespace that drctl may change, repeated; without it: all. It may keep, tag and copy the volumes of others too',
       multiple: true,
       helpValue: 'NAME',
     }),

@@ -26,7 +26,7 @@ export interface RunCommand extends SessionRequest {
 /** Plans, asks, performs, checks. Resolves however the run ends; throws only when no run was opened. */
 export async function run(command: RunCommand, tools: Toolbox): Promise<RunResult> {
   const { namespace } = command.parameters;
-  const kept = keepsVolumes(command, tools) && typeof namespace === 'string' ? namespace : undefined;
+  const kept = keepsVolumes(command.runbook, tools) && typeof namespace === 'string' ? namespace : undefined;
   const endWarning = kept === undefined ? () => undefined : warnOfSlowStart(command.target, kept, tools.host);
   try {
     return await runInSession(command, tools, endWarning);
@@ -38,7 +38,7 @@ export async function run(command: RunCommand, tools: Toolbox): Promise<RunResul
   }
 }
 
-function keepsVolumes({ runbook }: RunCommand, { actions }: Toolbox): boolean {
+export function keepsVolumes(runbook: RunCommand['runbook'], { actions }: Toolbox): boolean {
   return runbook.phases.some(({ steps }) => steps.some(({ uses }) => actions.get(uses)?.establishes === 'retain'));
 }
 
@@ -59,7 +59,7 @@ async function runInSession(command: RunCommand, tools: Toolbox, onOpened: () =>
     );
     const steps = command.runbook.phases.flatMap((phase) => phase.steps);
     const recovers = steps.some(({ uses }) => tools.actions.get(uses)?.recovers !== undefined);
-    const keeps = keepsVolumes(command, tools);
+    const keeps = keepsVolumes(command.runbook, tools);
     const after = recovers ? await afterEarlierRun(session, tools) : undefined;
     const namespace = textAt(session.parameters, 'namespace');
     const sets = recovers ? { ...(namespace && { namespace }) } : undefined;

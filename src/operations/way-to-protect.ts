@@ -36,9 +36,11 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
   return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
 }
 
-/** A deletion does not wait until another run has ended. So a run that was to keep volumes, and is turned away, gives the command for that. */
+const TURNED_AWAY: ReadonlySet<string> = new Set(['ClusterBusy', 'ClocksDiffer', 'InvalidParameters']);
+
+/** A deletion does not wait. So a run that was to keep volumes, and is turned away, gives the command for that. */
 export function withWayToKeep(error: unknown, target: Target, namespace: string): unknown {
-  if (!isDrctlError(error, 'ClusterBusy')) return error;
+  if (!isDrctlError(error) || !TURNED_AWAY.has(error.code) || !/^[a-z\d-]+$/.test(namespace)) return error;
   const keep = inPlace(retainAllLine(namespace), 'cluster', contextsOf(target));
   const nextSteps = [
     ...error.nextSteps,
