@@ -173,7 +173,7 @@ export function misfits({ object, namespaced, key }: Wanted, given: ApplyInput):
   if ((kind === 'PersistentVolume' || kind === 'PersistentVolumeClaim') && !given.allow.includes(kind))
     found.push(`${key} holds data: leave it to pv/rebind ("exclude: [${kind}]"), or name the kind in "allow"`);
   if (namespaced && metadata.namespace === undefined)
-    found.push(`${key} names no namespace, and neither does the step`);
+    found.push(`${key} names no namespace, and neither does the step: give it metadata.namespace`);
   if (given.namespace !== undefined && metadata.namespace !== undefined && metadata.namespace !== given.namespace)
     found.push(`${key} is for namespace ${metadata.namespace}, the step for ${given.namespace}`);
   if (isJsonObject(object['sops']))

@@ -50,7 +50,7 @@ import {
 import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
-import { givenUpText, unheardChoices, unnamedText, wrongChoice } from './unnamed-claims.ts';
+import { givenUpText, unheardChoices, unlabelledText, unnamedText, wrongChoice } from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { dumpedMembers } from './dumped-members.ts';
 import { earlierDataOf, withEarlierData } from './earlier-names.ts';
@@ -310,6 +310,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
     stillRunningText(workloads.pods),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
+    unlabelledText(matches, seen.manifests),
     untriedText(seen.databases),
     pinnedText(matches),
     unnamed,

@@ -72,7 +72,7 @@ import {
 } from './wanted-claims.ts';
 import { takenTwice, usedAlready } from './shared-disks.ts';
 import { unplacedText } from './unplaced-pods.ts';
-import { copiedTagsText, unclearText } from './shared-account.ts';
+import { blockedByUntagged, copiedTagsText, unclearText } from './shared-account.ts';
 
 interface Seen {
   readonly survey: Survey;
@@ -251,6 +251,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
     blockedByChoice(found, seen.unasked, situation) ??
     blockedByProtector(found.map(diskIn), situation) ??
     blockedByClusterTag(disksBorrowedFor(found, seen.survey), situation) ??
+    blockedByUntagged(found, seen.survey, situation) ??
     blockedByFormat(mountsToMake(found), seen.uses, situation);
   if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));

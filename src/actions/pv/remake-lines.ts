@@ -2,6 +2,7 @@ import type { Match } from '../../inventory/match.ts';
 import { OPERATORS } from '../../inventory/operators/index.ts';
 import { stuckLines } from '../../inventory/stuck-pods.ts';
 import { type PodFacts, stopLine } from '../../inventory/workloads.ts';
+import { commandLine } from '../../model/quote.ts';
 import { saveLine } from '../../model/retain-line.ts';
 import { notedReplicas, REPLICAS_NOTE } from '../members.ts';
 
@@ -98,4 +99,13 @@ function adoptionLines({ live }: Match): string[] {
       ? []
       : `${kind} ${name} takes a deleted claim back only if it is made anew too, which stops the whole database. Write down its primary first`;
   });
+}
+
+/** A StatefulSet that runs takes no other class in its template. The class of a free volume can be changed, and its disk stays as it is. */
+export function classLines({ claim: { storageClass = '' }, own }: Match): string[] {
+  if (!own || own.pv.phase === 'Bound') return [];
+  const patch = JSON.stringify({ spec: { storageClassName: storageClass } });
+  return [
+    `or give the volume the class of the claim: ${commandLine(['kubectl', 'patch', 'pv', own.pv.name, '-p', patch])}`,
+  ];
 }

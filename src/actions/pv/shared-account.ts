@@ -1,9 +1,11 @@
 import { hasCopiedTags } from '../../inventory/disk-owner.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import type { Situation } from '../../model/action.ts';
+import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
+import { digestOf } from '../../model/digest.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import { isOwnCopy } from '../ebs/own-copies.ts';
 import type { Bare } from './bare-disks.ts';
+import type { Found } from './rebuild-table.ts';
 
 /** The question is about writing to them. It shows this as a note, which a small screen never leaves out. */
 export function unclearText(
@@ -22,6 +24,46 @@ export function unclearText(
   if (first.clusters.length > 0)
     return `By its tags ${first.id} is of cluster ${first.clusters.join(' and ')}: if that one lives, its data is written over`;
   return `No tag names the cluster of ${first.id}${more}. If another cluster of this account uses ${unclear.length === 1 ? 'it' : 'one of them'}, say no: its data would be written over. Ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${patternOf(unclear)}`;
+}
+
+/**
+ * Stops at a disk that only the tags of its claim lead to, while its neighbours have a cluster tag too. A driver tags all its disks alike, so another
+ * cluster may have made this one.
+ */
+export function blockedByUntagged(
+  found: readonly Found[],
+  { cloud }: Survey,
+  situation: Situation,
+): Planned | undefined {
+  const unclear = new Set(cloud?.unclear);
+  const neighbour = cloud?.volumes.find(({ id, clusters }) => clusters.length > 0 && !unclear.has(id));
+  const [first, ...more] = found.flatMap(({ match: { claim }, bare: { disk, dump } }) =>
+    disk?.clusters.length === 0 &&
+    unclear.has(disk.id) &&
+    !dump &&
+    claim.chosen === undefined &&
+    !isOwnCopy(disk, situation)
+      ? { claim, disk }
+      : [],
+  );
+  if (!neighbour || !first) return undefined;
+  const disks = [first, ...more].map(({ disk }) => disk);
+  const { namespace } = first.claim;
+  const means = 'if no other cluster uses these disks';
+  const guard: Guard = {
+    name: 'no-cluster-tag',
+    object: namespace,
+    evidence: digestOf(namespace),
+    overridable: true,
+    means,
+  };
+  if (isOverridden(guard, situation)) return undefined;
+  return {
+    effect: 'blocked',
+    because: `${first.disk.id}${more.length > 0 ? ` (and ${more.length} more)` : ''} has the tags of claim ${namespace}/${first.claim.name}, but no cluster tag. Other disks of ${namespace} have one. If it is of another cluster, pods here would write over its data`,
+    next: [`ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${patternOf(disks)}`],
+    guards: [guard],
+  };
 }
 
 /** Staging is often restored from the backups of production, and its disks then have the tags of production. */

@@ -14,7 +14,7 @@ import { showLine, snapshotsLine, snapshotsOf, unusedClaimLine } from '../next.t
 import { chooseLines, nameOf } from './choose-lines.ts';
 import { renamedLines } from './earlier-names.ts';
 import { freeLines } from './free-lines.ts';
-import { crossedLines, remakeLines, stopLines, terminatingLines, twinLines } from './remake-lines.ts';
+import { classLines, crossedLines, remakeLines, stopLines, terminatingLines, twinLines } from './remake-lines.ts';
 
 /** What to type about each kind of problem that keeps a claim from its volume. */
 const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => readonly string[]>> = {
@@ -118,7 +118,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
   'no-node': nodeLines,
   'volume-mode': modeLines,
   'access-modes': pvLine,
-  class: pvLine,
+  class: (match) => [...pvLine(match), ...classLines(match)],
   'attached-elsewhere': ({ own }) => {
     const at = own?.cloud?.attachments.map(({ instance }) => instance) ?? [];
     return [

@@ -1,6 +1,8 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
+import { isOfDatabase as mayHaveVolumes } from '../../inventory/custom-kinds.ts';
 import { isReleasedSince, recentSnapshots } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
+import { operatorOf } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
@@ -151,9 +153,28 @@ export function unnamedText(
       ? [{ name, claim: `${namespace}/${claim.name}` }]
       : [];
   });
-  const [first] = left;
-  if (!first) return undefined;
+  if (left.length === 0) return undefined;
   const more = left.length > 3 ? ` and ${left.length - 3} more` : '';
   const names = left.slice(0, 3).map(({ claim }) => claim);
-  return `no manifest names ${names.join(', ')}${more}, whose ${left.length === 1 ? 'volume waits' : 'volumes wait'}: to bring one back, run this with --choose ${first.claim}=${first.name}`;
+  const lead = `no manifest names ${names.join(', ')}${more}, whose ${left.length === 1 ? 'volume waits' : 'volumes wait'}`;
+  const choices = left.map(({ claim, name }) => `--choose ${claim}=${name}`);
+  // of two volumes for one claim, a command that is copied must not choose one
+  const isClear = new Set(left.map(({ claim }) => claim)).size === left.length;
+  if (left.length > 1 && left.length <= CHOICES && isClear)
+    return `${lead}: to bring them back, run this with ${choices.join(' ')}`;
+  const better = left.length > 1 ? 'add a manifest of each claim. Or, ' : '';
+  return `${lead}: ${better}to bring one back, run this with ${choices[0] ?? ''}`;
+}
+
+/** An operator often finds its claims by their labels. Only a manifest of the claim, or a rule for that operator, tells them. */
+export function unlabelledText(matches: readonly Match[], manifests: readonly KubeObject[]): string | undefined {
+  const unknown = manifests.filter((one) => mayHaveVolumes(one.apiVersion, one.kind) && !operatorOf(one));
+  const [text] = matches.flatMap(({ claim, live }) => {
+    if (live || claim.chosen === undefined || Object.keys(claim.labels ?? {}).length > 0) return [];
+    const owner = unknown.find(({ metadata }) => `-${claim.name}-`.includes(`-${metadata.name}-`));
+    return owner
+      ? `Claim ${claim.name} gets no labels, and drctl does not know the operator of ${owner.kind} ${owner.metadata.name}. If that finds its claims by labels, it starts EMPTY. Then first add a manifest of each claim, with its labels`
+      : [];
+  });
+  return text;
 }

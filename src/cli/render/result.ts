@@ -87,9 +87,11 @@ function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean
 
 /** The first warning about a Change of each step, and what the step itself has noted. */
 function noteTexts({ steps }: RunState): string[] {
-  const texts = Object.values(steps).flatMap(({ changes, mind }) => {
+  const texts = Object.values(steps).flatMap(({ changes, mind, regressed }) => {
+    // a step that has changes again will note anew
+    const note = regressed === undefined ? mind : undefined;
     const [first, ...more] = changes.flatMap(({ result }) => warningIn(result) ?? []);
-    return [first === undefined || more.length === 0 ? first : `${first} (and ${more.length} more like it)`, mind];
+    return [first === undefined || more.length === 0 ? first : `${first} (and ${more.length} more like it)`, note];
   });
   return [...new Set(texts.flatMap((text) => (text === undefined ? [] : sentence(text))))];
 }

@@ -141,6 +141,17 @@ it('kube/apply stops before it makes two PersistentVolumes on one disk', async (
   expect(blockedBecause(planned)).toContain('PersistentVolume b would be on the same disk as a. The pods');
 });
 
+it.each([
+  ['has a cluster tag', { 'kubernetes.io/cluster/prod': 'owned' }, {}, 'blocked'],
+  ['has one, and a person has chosen', { 'kubernetes.io/cluster/prod': 'owned' }, { 'shop/repos': 'vol-0' }, 'changes'],
+  ['has none either', {}, {}, 'changes'],
+])('pv/rebuild and a disk without a cluster tag, where its neighbour %s', async (_, tags, choices, effect) => {
+  const neighbour = pvObject({ name: 'pv-1', handle: 'vol-1', claim: 'shop/logs' });
+  const volumes = [ec2VolumeFor('vol-0', 'repos'), ec2VolumeFor('vol-1', 'logs', {}, tags)];
+  const planned = await planIn(pvRebuild, given, { objects: [...around, neighbour], volumes, files }, { choices });
+  expect(planned).toMatchObject({ effect, ...(effect === 'blocked' && { guards: [{ name: 'no-cluster-tag' }] }) });
+});
+
 it('pv/rebuild leaves out a namespace that the manifest of a PersistentVolume has', async () => {
   const dump = pvObject({ claim: 'shop/repos' });
   const text = JSON.stringify({ ...dump, metadata: { ...dump.metadata, namespace: 'shop' } });

@@ -33,9 +33,9 @@ describe.each([
   ],
 ])('a member of %s %s of which only tags tell', (apiVersion, kind, spec, plain, member) => {
   const copy = [ec2VolumeFor('vol-1', member, { snapshotId: 'snap-1' })];
-  const plan = (disks: typeof copy, more: Partial<Situation> = {}) => {
+  const plan = (disks: typeof copy, more: Partial<Situation> = {}, tags = {}) => {
     const text = JSON.stringify({ apiVersion, kind, metadata: { name: 'db', namespace: 'shop' }, spec });
-    const volumes = [ec2VolumeFor('vol-0', plain), ...disks];
+    const volumes = [ec2VolumeFor('vol-0', plain, {}, tags), ...disks];
     const world = { objects: [nodeObject(), gp3], volumes, files: [{ path: '/m/db.json', text }] };
     return planIn(pvRebuild, { namespace: 'shop', manifests: '/m' }, world, { impactAt: SINCE, ...more });
   };
@@ -50,7 +50,9 @@ describe.each([
   it('is not left out where its disk has the tag of an earlier cluster', async () => {
     const disks = [ec2VolumeFor('vol-1', member, {}, { KubernetesCluster: 'old' })];
     expect(blockedBecause(await plan(disks, after('prod')))).toContain('--lost-cluster prod --lost-cluster old');
-    expect(await plan(disks, after('prod', 'old'))).toMatchObject({ items: { length: 2 } });
+    expect(await plan(disks, after('prod', 'old'), { KubernetesCluster: 'prod' })).toMatchObject({
+      items: { length: 2 },
+    });
   });
 
   it('is only warned of where it has the tag of staging, and no member is missing', async () => {

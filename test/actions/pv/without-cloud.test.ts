@@ -190,6 +190,32 @@ describe('claims that no manifest names', () => {
       'home-mara',
     ]);
   });
+
+  it.each([
+    ['home-finn', 'to bring them back, run this with --choose shop/home-mara=home --choose shop/home-finn=other'],
+    ['home-mara', 'add a manifest of each claim'],
+  ])('beside a volume for %s, the advice is: %s', async (claim, advice) => {
+    const other = rbd({ name: 'other', handle: 'image-8', claim: `shop/${claim}`, phaseSince: AFTER });
+    const planned = await planIn(pvRebind, given, { ...still, objects: [...still.objects, other] }, { impactAt });
+    expect(planned).toMatchObject({ mind: expect.stringContaining(advice) as string });
+  });
+
+  it.each([
+    ['home', true],
+    ['other', false],
+  ])('beside resource %s of an unknown operator, the plan warns of missing labels: %s', async (name, warns) => {
+    const resource = { apiVersion: 'db.example.com/v1', kind: 'Database', metadata: { name } };
+    const files = [...still.files, { path: '/m/db.json', text: JSON.stringify(resource) }];
+    const choices = { 'shop/home-mara': 'home' };
+    const planned = await planIn(pvRebind, given, { ...still, files }, { impactAt, choices });
+    expect(JSON.stringify(planned).includes('Claim home-mara gets no labels')).toBe(warns);
+  });
+
+  it('one that asks for another class gets the command that changes that of the volume', async () => {
+    const text = JSON.stringify({ ...manifest, spec: { storageClassName: 'fast' } });
+    const planned = await planIn(pvRebind, given, { ...still, files: [{ path: '/m/claim.json', text }] }, { impactAt });
+    expect(blockedBecause(planned)).toMatch(/kubectl patch pv \S+ -p '{"spec":{"storageClassName":"fast"}}'/);
+  });
 });
 
 describe('a cluster whose disks are not in AWS', () => {
