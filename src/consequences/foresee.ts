@@ -220,7 +220,7 @@ function played(
 const ON_HUB = 'this is on THE CLUSTER OF ARGO CD, so keep-volumes needs a target for that cluster';
 
 function consequenceOf(
-  { thing, through, effect = 'deletes', data, basis }: Reaction,
+  { thing, through, effect = 'deletes', data, basis, isElsewhere }: Reaction,
   { may, guess }: Doubt,
   view: ClusterView,
 ): Consequence {
@@ -234,6 +234,7 @@ function consequenceOf(
     data: doubt !== undefined || (guess && becomes === 'lost') ? 'unknown' : becomes,
     ...(may && { may }),
     ...(basis && { basis }),
+    ...(isElsewhere && { isElsewhere }),
   };
 }
 

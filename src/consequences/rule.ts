@@ -38,6 +38,7 @@ export interface Reaction {
   /** Only where the rule knows better than the object itself tells. */
   readonly data?: Consequence['data'];
   readonly basis?: Consequence['basis'];
+  readonly isElsewhere?: true;
 }
 
 /**

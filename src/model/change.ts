@@ -51,6 +51,8 @@ export interface Consequence {
   readonly may?: true;
   /** Of `unknown`: the commits and sources that Argo CD would apply, or the tasks that would start. A yes does not count for other ones. */
   readonly basis?: readonly string[];
+  /** The object is, or may be, on another cluster. No step of this target can keep its disk. */
+  readonly isElsewhere?: true;
 }
 
 /** What stands where a value will only be known after an earlier Change: shown as "known after". */
@@ -121,10 +123,3 @@ export interface Scope {
   readonly atMost?: number;
   readonly worst: Risk;
 }
-
-/** Ends the `through` of a Consequence for data that an Application has elsewhere. No step of this target can keep that. */
-export const NOT_HERE = 'It is not on the cluster of this target, so drctl cannot see whether its disk is kept';
-
-/** The same where the object may be on this cluster or on another one. */
-export const PERHAPS_NOT_HERE =
-  'Its Application does not name the address of this target. After a failover it may deploy to another cluster, where drctl cannot see whether the disk is kept';

@@ -2,7 +2,6 @@ import { deploysElsewhere } from '../../inventory/argocd-destination.ts';
 import { isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { isTask, runningHooksOf } from '../../inventory/running-hooks.ts';
-import { NOT_HERE, PERHAPS_NOT_HERE } from '../../model/change.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
@@ -64,6 +63,12 @@ export function managedBy(application: Thing, view: ClusterView): Managed[] {
   return [...found.values(), ...(isUnlisted ? [unlistedOf(application)] : [])];
 }
 
+const NOT_HERE = 'It is not on the cluster of this target, so drctl cannot see whether its disk is kept';
+
+/** Said of an object that may be on this cluster or on another one. */
+export const PERHAPS_NOT_HERE =
+  'Its Application does not name the address of this target. After a failover it may deploy to another cluster, where drctl cannot see whether the disk is kept';
+
 /** What follows when Argo CD deletes it. The volume of an object on another cluster cannot be looked at. */
 export function reactionOf(
   { thing, seen, isUnlisted, isRemote: isFar, certainty }: Managed,
@@ -71,10 +76,13 @@ export function reactionOf(
 ): Reaction {
   if (seen) return { thing, through, ...(certainty === 'doubtful' && { may: true }) };
   const data = certainty === 'likely' || mayTakeAlong(thing.object) ? 'unknown' : 'lost';
-  if (isTwin(thing)) return { thing, through: `${through}. ${PERHAPS_NOT_HERE}`, data, may: true };
+  if (isTwin(thing)) {
+    const advice = data === 'lost' ? '. If it does deploy here, make this change in Argo CD yourself' : '';
+    return { thing, through: `${through}. ${PERHAPS_NOT_HERE}${advice}`, data, may: true, isElsewhere: true };
+  }
   if (isUnlisted || data === 'unknown') return { thing, through, data: 'unknown', may: true };
   const why = isFar ? NOT_HERE : 'drctl does not find it. If it is gone, let Argo CD compare with auto-sync off';
-  return { thing, through: `${through}. ${why}`, data: 'lost' };
+  return { thing, through: `${through}. ${why}`, data: 'lost', ...(isFar && { isElsewhere: true }) };
 }
 
 /** Argo CD lists each object with its mark that is on the cluster of the Application and has no owner. For a claim, its set counts as one. */

@@ -1,12 +1,11 @@
 import { isAboutToSync } from '../../inventory/acting.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { PERHAPS_NOT_HERE } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf, halfBoundTo } from '../data.ts';
 import { isKind, isSuspended, nameOf, type Thing } from '../thing.ts';
 import { claimsOfUnreadApplications } from '../unread-kinds.ts';
 import { cascades } from './argocd-deletions.ts';
-import { isKept, isRemote, isTwin, managedBy } from './argocd-resources.ts';
+import { isKept, isRemote, isTwin, managedBy, PERHAPS_NOT_HERE } from './argocd-resources.ts';
 import { dependentsOf, fluxDeployersIn, isFailing, namespacesOfFlux } from './flux-resources.ts';
 import { goesWith } from './goes-with.ts';
 import { claimsBeingDeleted, claimsInRollouts, keptByPods } from './kept-by-pods.ts';

@@ -3,14 +3,22 @@ import { alongsideFlags } from '../../model/alongside.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { deployerOf, LAST_APPLIED, writtenBackOf } from '../../inventory/deployed.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { PERHAPS_NOT_HERE } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { dataOf } from '../data.ts';
 import type { Reaction } from '../rule.ts';
 import { isData, isKind, keyOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
 import { certaintyOf } from './argocd-destinations.ts';
-import { DEPLOYERS, isRemote, isTwin, leftBehind, managedBy, mayTakeAlong, namedIn } from './argocd-resources.ts';
+import {
+  DEPLOYERS,
+  isRemote,
+  isTwin,
+  leftBehind,
+  managedBy,
+  mayTakeAlong,
+  namedIn,
+  PERHAPS_NOT_HERE,
+} from './argocd-resources.ts';
 import { isTrackedFor } from './argocd-tracking.ts';
 import { farClaimsOf } from './far-claims.ts';
 import { inventoryOf } from './flux-elsewhere.ts';

@@ -1,5 +1,5 @@
 import { alongsideFlags } from '../../model/alongside.ts';
-import { worstRisk, type Change, type Consequence, type Item, NOT_HERE, PERHAPS_NOT_HERE } from '../../model/change.ts';
+import { worstRisk, type Change, type Consequence, type Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
 import { labelOf, objectKeyOf } from '../../model/object-ref.ts';
@@ -177,12 +177,10 @@ function lossesOf({ consequences = [] }: Change): Consequence[] {
 }
 
 /** Why it is refused, and what makes it safe. */
-function lossText({ effect, object, through, may }: Consequence, keepText = byStep): string {
+function lossText({ effect, object, through, may, isElsewhere }: Consequence, keepText = byStep): string {
   if (effect === 'exposes') return `this would take a protection from ${labelOf(object)}: ${through}`;
   const lead = `this ${may === true ? 'may' : 'would'} delete ${labelOf(object)}`;
-  if (through.endsWith(NOT_HERE)) return `${lead}, perhaps with its data. ${through}`;
-  if (through.endsWith(PERHAPS_NOT_HERE))
-    return `${lead}, perhaps with its data. ${through}. If it does deploy here, make this change in Argo CD yourself`;
+  if (isElsewhere) return `${lead}, perhaps with its data. ${through}`;
   // Velero may only forget a backup, and leave its files
   if (object.kind === 'Backup') return `${lead}. ${through}`;
   const isClaim = object.kind === 'PersistentVolumeClaim' && object.namespace !== undefined;

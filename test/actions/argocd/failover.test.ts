@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CONSEQUENCE_RULES, foresightOf } from '../../../src/consequences/index.ts';
+import { refusalOf } from '../../../src/engine/planning/foreseen.ts';
 import type { Change } from '../../../src/model/change.ts';
 import { UNFREEZING } from '../../../src/model/hold-mark.ts';
 import type { KubeObject, ReadWorld } from '../../../src/ports/read-world.ts';
@@ -47,6 +48,17 @@ it('east does not take west for itself because both have frozen an Application t
   failOver(hub, { server: WEST });
   await hub.carryOut('freeze', ALL, of('west'));
   expect(await isRefused(deleting(hub.find('shop')), hub)).toBe(true);
+});
+
+it.each([
+  ['has another address', { server: WEST }],
+  ['is known by a name', { name: 'prod' }],
+])('a refusal does not advise to keep the disk here, where the cluster of the claim %s', async (_, to) => {
+  const hub = new Hub(cascading(app('shop', { ...to, status })), app('blog', { name: 'other' }));
+  const change = deleting(hub.find('shop'));
+  const refusal = refusalOf({ ...change, consequences: await foreseen(change, hub) });
+  expect(refusal).toContain('perhaps with its data');
+  expect(refusal).not.toContain('keep-volumes');
 });
 
 it('a second freeze ends where the only Application has failed over, and says so', async () => {
