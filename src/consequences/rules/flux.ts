@@ -13,6 +13,7 @@ import {
   deployedByFlux,
   deployersBelow,
   HELM,
+  isFailing,
   isFluxDeployer,
   KUSTOMIZE,
   readersOf,
@@ -54,19 +55,34 @@ export const flux: ConsequenceRule = {
         : [...readersOf(was, view).flatMap((one) => pruned(one, one, view)), ...unreadReaders(was, view)];
     const group = groupOf(was.object.apiVersion);
     if (!GROUPS.has(group)) return [];
-    if (group === SOURCE)
-      return is && (isOther(was, is) || isResumed(event))
-        ? usersOf(was, view).flatMap((one) => pruned(one, one, view))
-        : [];
+    if (group === SOURCE) return is ? afterSource(was, is, view) : [];
     if (!is) return deleted(was, view);
     const goesOn = isSuspended(was) && !isSuspended(is);
     if (goesOn && is.object.metadata.deletionTimestamp !== undefined) return deleted(is, view);
     if (isOther(was, is) || isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
-    if (!goesOn) return isReadySooner(was, is) ? afterReady(is, view) : [];
-    // what has been committed meanwhile cannot be read here
-    return pruned(was, is, view).map((one) => ({ ...one, guess: true as const }));
+    if (!goesOn && !triesAgain(was, is)) return isReadySooner(was, is) ? afterReady(is, view) : [];
+    return guessed(pruned(was, is, view));
   },
 };
+
+function afterSource(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  const ofUsers = (): Reaction[] => usersOf(was, view).flatMap((one) => pruned(one, one, view));
+  if (isOther(was, is) || isResumed({ was, is })) return ofUsers();
+  return triesAgain(was, is) ? guessed(ofUsers()) : [];
+}
+
+/** What has been committed meanwhile cannot be read here. */
+function guessed(reactions: readonly Reaction[]): Reaction[] {
+  return reactions.map((one) => ({ ...one, guess: true }));
+}
+
+/**
+ * One that is not Ready has not applied what its source holds. A longer timeout may let it, and each new generation makes a HelmRelease forget that
+ * it had given up (helm-controller: `MustResetFailures`).
+ */
+function triesAgain(was: Thing, is: Thing): boolean {
+  return isFailing(was) && isReadySooner(was, is);
+}
 
 /** The Kustomizations and HelmReleases that may write because of an event. */
 export function fluxWritersAfter(event: ObjectEvent, view: ClusterView): Thing[] {
