@@ -85,12 +85,25 @@ export function fieldDiff(before: Json, after: Json, path = ''): string[] {
       fieldDiff(from[key] ?? null, after[key] ?? null, path === '' ? key : `${path}.${key}`),
     );
   }
-  return JSON.stringify(before) === JSON.stringify(after) ? [] : [`${path}: ${wordOf(before)} → ${wordOf(after)}`];
+  if (JSON.stringify(before) === JSON.stringify(after)) return [];
+  return [`${path}: ${whereTheyDiffer(wordOf(before), wordOf(after)).join(' → ')}`];
+}
+
+/** Characters of a value, and of its common part before the first difference. */
+const [LONGEST, LEAD] = [80, 20];
+
+/** Two long lists often begin alike, and would read the same if only their ends were cut. */
+function whereTheyDiffer(one: string, other: string): string[] {
+  let same = 0;
+  while (same < one.length && one[same] === other[same]) same += 1;
+  const isCut = Math.max(one.length, other.length) > LONGEST && same > LONGEST / 2;
+  return [one, other]
+    .map((text) => (isCut ? `…${text.slice(same - LEAD)}` : text))
+    .map((text) => (text.length > LONGEST ? `${text.slice(0, LONGEST - 3)}…` : text));
 }
 
 function wordOf(value: Json): string {
   if (value === null) return 'none';
   if (isHole(value)) return `known after ${value.$knownAfter}`;
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > 80 ? `${text.slice(0, 77)}…` : text;
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }

@@ -14,7 +14,7 @@ import { wrapped } from './render/layout.ts';
 import { printable } from './render/printable.ts';
 import { halfDoneLines } from './render/unfinished.ts';
 import { questionPage } from './render/question.ts';
-import { labelOfTarget } from './render/words.ts';
+import { labelOfRun } from './render/words.ts';
 import { requireBecause } from './session-flags.ts';
 import { notifierAt, wire } from './wire.ts';
 
@@ -90,11 +90,12 @@ async function tellAnswered(address: string, { run, question = '' }: Heard): Pro
 
 async function askHere(run: string, name: string, flags: WordFlags): Promise<Answer | undefined> {
   const tools = toolsFor(flags);
-  const { question: asked, opened } = await openQuestion(run, name, tools);
+  const { question: asked, state } = await openQuestion(run, name, tools);
+  const { opened } = state;
   const driver = opened && (await (await tools.store()).driver(opened.run));
   const question = driver && !driver.gone ? asked : withoutDriver(asked);
   const isDrill = opened?.drill !== undefined;
-  const label = isDrill ? 'DRILL' : opened ? labelOfTarget(opened.target) : '';
+  const label = opened ? labelOfRun(opened, state) : '';
   const chosen = await chooseHost({
     progress: 'auto',
     json: flags.json,

@@ -6,7 +6,7 @@ import { drctlCommand } from '../model/quote.ts';
 import { randomUUID } from 'node:crypto';
 import { DrctlError, isDrctlError, messageOf } from '../model/errors.ts';
 import { answerFrom, answersOf, findMeant, judge } from '../model/answering.ts';
-import type { JournalEvent, RunOpened } from '../model/journal.ts';
+import type { JournalEvent } from '../model/journal.ts';
 import type { Question } from '../model/question.ts';
 import { digestOfText } from '../model/digest.ts';
 import { shortRun } from '../model/short-run.ts';
@@ -63,10 +63,10 @@ export async function openQuestion(
   name: string,
   question: string,
   tools: Toolbox,
-): Promise<{ readonly question: Question; readonly opened: RunOpened | undefined }> {
+): Promise<{ readonly question: Question; readonly state: RunState }> {
   const run = await findRun(name, undefined, tools);
   const state = await stateOf(run, tools);
-  return { question: meantIn(run, state, question), opened: state.opened };
+  return { question: meantIn(run, state, question), state };
 }
 
 function meantIn(run: string, { openQuestions, answers, numbers, outcome }: RunState, name: string): Question {

@@ -47,3 +47,10 @@ test('a diff is one line a field', () => {
 test('words are quoted so that a shell reads them back', () => {
   expect(commandLine(['a', 'b c', "it's", '$x', '', 'k=v', '--a'])).toBe(`a 'b c' 'it'\\''s' '$x' '' k=v --a`);
 });
+
+test('shows where two long lists differ', () => {
+  const first = { image: 'ledger:1', imagePullPolicy: 'IfNotPresent', name: 'db', workingDir: '/var/lib/ledger' };
+  expect(fieldDiff({ containers: [first] }, { containers: [first, { image: 'wipe:1' }] })).toEqual([
+    'containers: …":"/var/lib/ledger"}] → …":"/var/lib/ledger"},{"image":"wipe:1"}]',
+  ]);
+});

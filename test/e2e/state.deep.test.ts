@@ -96,6 +96,25 @@ test('of what an archive says was approved nothing counts: the plan and each gat
   expect((await waiting()).map(({ step }) => step)).toContain('rebind');
 });
 
+test('an undo says that its changes come from an archive, and no header repeats the class that the archive names', async () => {
+  assertCode(await place.run(['run', 'keep-volumes', '--param', 'namespace=shop', '--yes']), 0);
+  const patch = { spec: { unschedulable: true } };
+  const node = { apiVersion: 'v1', kind: 'Node', name: 'ip-10-0-1-10.eu-central-1.compute.internal', patch };
+  const phases = [
+    { id: 'only', title: 'The node', steps: [{ id: 'cordon', title: 'Cordon', uses: 'kube/patch', with: node }] },
+  ];
+  const metadata = { name: 'cordon', title: 'Keep pods off a node', owners: ['me'] };
+  const about = { useWhen: 'A node must get no pods.', objectives: { rto: '1m' }, testedOn: { kubernetes: ['1.36'] } };
+  const runbook = join(place.program.home, 'cordon.yaml');
+  writeFileSync(runbook, JSON.stringify({ apiVersion: 'drctl/v1', kind: 'Runbook', metadata, ...about, phases }));
+  const { run } = documentOf(await place.run(['run', runbook, '--yes', '--json']));
+  assertCode(await place.run(['runs', 'export', run, '--out', file]), 0);
+  const elsewhere = new Elsewhere(place, other);
+  assertCode(await elsewhere.run(['runs', 'import', file]), 0);
+  expect((await elsewhere.run(['status', run])).stdout).toContain('IMPORTED sandbox, run');
+  expect((await elsewhere.run(['undo', run, 'cordon', '--json'])).stdout).toContain('NOT SAFE: only an archive says');
+});
+
 test('to abort the copy that was left behind says that it frees the Lease of the other one', async () => {
   const run = await pausedRun();
   const elsewhere = new Elsewhere(place, other);

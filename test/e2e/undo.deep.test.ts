@@ -99,7 +99,7 @@ test('keeping a volume is never taken back: it is named and left', async () => {
   const { run } = documentOf(ran);
   const undone = await place.run(['undo', run, 'retain', '--yes']);
   assertCode(undone, 8);
-  expect(undone.stdout).toMatch(/PersistentVolume \S+ stays as it is: drctl undo cannot set this back/);
+  expect(undone.stdout).toMatch(/PersistentVolume \S+ stays as it is: an undo cannot set this back/);
   expect(place.writes()).toEqual([]);
   // An unfinished run is as unfinished as it was.
   assertCode(await place.run(['resume', run, '--yes', '--json']), 0);

@@ -9,7 +9,7 @@ import { doneTitle } from './done-phase.ts';
 import { headline, section, wrapped, type Look } from './layout.ts';
 import { exceptionTexts, startText, stepsText, titleOf, whyIn } from './status.ts';
 import { unfinishedLines } from './unfinished.ts';
-import { labelOfTarget, minuteText, sinceText } from './words.ts';
+import { labelOfRun, minuteText, sinceText } from './words.ts';
 
 export interface AwayLook extends Look {
   /** Says what comes next and in which order; without it the journal alone speaks. */
@@ -28,7 +28,7 @@ export function awayText(lines: readonly JournalLine[], now: number, look: AwayL
   const page = [
     ...headline(
       `RESUMED  ${look.runbook?.title ?? titleOf(state)}`,
-      `${labelOfTarget(opened.target)}, run ${shortRun(opened.run)}`,
+      `${labelOfRun(opened, state)}, run ${shortRun(opened.run)}`,
       look,
     ),
     ...wrapped(`${startText(state, now)} ${stepsText(state)}, with ${counted(changesIn(state), 'change')}.`, width),

@@ -17,7 +17,7 @@ import { proofLines } from './proof.ts';
 import { capitalised, sentence } from './sentence.ts';
 import { exceptionTexts, inOrder, stepsText } from './status.ts';
 import { unfinishedLines, waitingTexts } from './unfinished.ts';
-import { labelOfTarget, minuteText } from './words.ts';
+import { labelOfRun, minuteText } from './words.ts';
 
 /** What the last page begins with, by exit, where a command does something other than recover. */
 export type ResultHeads = Readonly<Partial<Record<RunResult['exit'], string>>>;
@@ -34,9 +34,7 @@ export function resultText(result: RunResult, look: ResultLook): string {
   const { width } = look;
   const { opened } = state;
   const title = opened?.runbook.title ?? opened?.runbook.name ?? '';
-  const place = opened
-    ? `${opened.drill === undefined ? labelOfTarget(opened.target) : 'DRILL'}, run ${shortRun(result.run)}`
-    : '';
+  const place = opened ? `${labelOfRun(opened, state)}, run ${shortRun(result.run)}` : '';
   const lines = [
     ...headline(`${look.heads?.[result.exit] ?? headOf(result)}  ${title}`, place, look),
     ...(result.outcome === 'succeeded' && !look.heads ? [] : wrapped(becauseOf(result), width)),

@@ -8,7 +8,7 @@ import { isOver, outcomeText } from '../../model/outcome.ts';
 import { columns, commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
 import { proofLines } from './proof.ts';
 import { unfinishedLines } from './unfinished.ts';
-import { labelOfTarget, minuteText, momentText, sinceText, undoingText } from './words.ts';
+import { labelOfRun, minuteText, momentText, sinceText, undoingText } from './words.ts';
 
 export interface StatusLook extends Look {
   readonly now: number;
@@ -19,9 +19,7 @@ export function statusText(run: string, state: RunState, held: RunDriver | undef
   const { opened } = state;
   const { width, now } = look;
   const name = shortRun(run);
-  const place = opened
-    ? `${opened.drill === undefined ? labelOfTarget(opened.target) : 'DRILL'}, run ${name}`
-    : `run ${name}`;
+  const place = opened ? `${labelOfRun(opened, state)}, run ${name}` : `run ${name}`;
   const steps = Object.values(state.steps);
   const lines = [
     ...headline(`${headOf(state, held)}  ${titleOf(state)}`, place, look),

@@ -1,3 +1,4 @@
+import type { RunState } from '../../journal/fold.ts';
 import { formatDuration } from '../../model/duration.ts';
 import type { PlannedLease } from '../../model/plan.ts';
 import { drctlCommand } from '../../model/quote.ts';
@@ -55,6 +56,15 @@ export const GATE_WORDS: Readonly<Record<NonNullable<PlannedStep['gate']>, strin
 /** `PRODUCTION prod`. The sandbox of a drill is called by what it is. */
 export function labelOfTarget({ name, class: is }: { readonly name: string; readonly class: string }): string {
   return name === is ? is.toUpperCase() : `${is.toUpperCase()} ${name}`;
+}
+
+/** The same of a run. An archive may name a milder class than the target has. */
+export function labelOfRun(
+  opened: NonNullable<RunState['opened']>,
+  { carriedTo }: Pick<RunState, 'carriedTo'>,
+): string {
+  if (carriedTo > 0 && opened.target.class !== 'production') return `IMPORTED ${opened.target.name}`;
+  return opened.drill === undefined ? labelOfTarget(opened.target) : 'DRILL';
 }
 
 /** Whether its process lives is the store's knowledge, and stands beside. */

@@ -111,7 +111,7 @@ async function wayBack(
   const { change } = done.begun;
   const kind = kindOf(kinds, change);
   const reverse = kind.reverse?.(change, done.result ?? null);
-  if (!reverse) return 'drctl undo cannot set this back';
+  if (!reverse) return 'an undo cannot set this back';
   const found = await kind.probe(change, world, done.sentAt);
   const orMoved = change.object.endpoint === 'argocd' ? ', or the target names another Argo CD now' : '';
   if (found !== 'done') return found === 'absent' ? AS_BEFORE : `it was changed again since${orMoved}`;
@@ -183,6 +183,7 @@ async function isAgreed(
     const needed = await untilSeen(needs, instance, patience, context);
     if (needed === 'stopped') return false;
     const objections = [
+      ...fromArchive(step, context),
       ...relied,
       ...editedBetween(step, context),
       ...needed,
@@ -193,6 +194,14 @@ async function isAgreed(
     if (!(await context.asker.agrees(undoQuestion(planned, plan, objections, context), whenNo))) return false;
     agreed = objections;
   }
+}
+
+/** An undo writes what the journal says was there before. The author of an archive may have put anything there. */
+function fromArchive(step: string, { recorder: { state } }: RunContext): string[] {
+  const isCarried = doneIn(state, step).some(({ seq }) => seq <= state.carriedTo);
+  return isCarried
+    ? ['only an archive says what this step has changed, and what was there before. Read each change']
+    : [];
 }
 
 /** The checks go by one definition of the step. They say nothing of Changes that it has made by another one. */
