@@ -4,6 +4,7 @@ import { fieldOf, listAt, numberAt, textAt, textsAt } from '../fields.ts';
 import type { MemberGroup, Operator, Storage } from './operator.ts';
 import { storageIn } from './storage.ts';
 import { byName, numbered } from './by-name.ts';
+import { firstIds, fullIds } from './strimzi-ids.ts';
 
 const PAUSE = 'strimzi.io/pause-reconciliation';
 
@@ -196,18 +197,22 @@ function whyNotPools(
   beside: readonly KubeObject[],
 ): ByHand {
   const had = new Map(nodeIdsOf(kafka.metadata.name, claims));
+  const full = fullIds(had, [...poolsOf(kafka, beside), ...pools]);
+  const isNeeded = pools.some(({ metadata }) => had.has(metadata.name));
   const next = pools.flatMap((pool) => {
     const { name, annotations = {} } = pool.metadata;
-    const [ids, said] = [had.get(name) ?? [], annotations[NEXT_IDS]?.replaceAll(' ', '')];
+    const [ids, all, said] = [had.get(name) ?? [], full.get(name) ?? [], annotations[NEXT_IDS]?.replaceAll(' ', '')];
+    const given = firstIds(said ?? '', all.length);
+    const isOfOthers = (id: number): boolean => [...had].some(([other, own]) => other !== name && own.includes(id));
     const isRight =
       said === undefined
         ? pools.length === 1 && ids.every((id, at) => id === at)
-        : firstIds(said, ids.length).join() === ids.join();
-    return ids.length === 0 || isRight
+        : given.length === all.length && ids.every((id) => given.includes(id)) && !given.some(isOfOthers);
+    return !isNeeded || all.length === 0 || isRight
       ? []
       : [
           ...exportedIds(kafka, [name, ids], beside),
-          `give pool ${name} the annotation ${NEXT_IDS}: "[${ids.join(',')}]" in its manifest: --accept-definition --because "…"`,
+          `give pool ${name} the annotation ${NEXT_IDS}: "[${all.join(',')}]" in its manifest: --accept-definition --because "…"`,
         ];
   });
   const isVoting = pools.some(({ spec }) => textsAt(spec, 'roles').includes('controller'));
@@ -217,19 +222,6 @@ function whyNotPools(
     because: OTHER_IDS,
     next: [...next, 'create the pools yourself, and resume'],
   });
-}
-
-/** The first `count` ids of an annotation such as `[3,10-19]`, the lowest first. */
-function firstIds(annotation: string, count: number): number[] {
-  if (!/^\[\d+(?:-\d+)?(?:,\d+(?:-\d+)?)*\]$/.test(annotation)) return [];
-  const ids = annotation
-    .slice(1, -1)
-    .split(',')
-    .flatMap((range) => {
-      const [from = 0, to = from] = range.split('-').map(Number);
-      return Array.from({ length: Math.min(to - from + 1, count) }, (_, at) => from + at);
-    });
-  return ids.slice(0, count).toSorted((a, b) => a - b);
 }
 
 const OTHER_IDS = 'Strimzi may give its nodes other ids than its old volumes have';
@@ -273,9 +265,11 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
   const pools = nodeIdsOf(name, withoutNeighbours(kafka, claims, beside)).filter(
     ([pool]) => pool !== 'zookeeper' || poolsOf(kafka, beside).some(({ metadata }) => metadata.name === pool),
   );
+  const full = fullIds(new Map(pools), poolsOf(kafka, beside));
   const isInOrder =
     brokerClaims(kafka, beside).length > 0 ||
-    (pools.length <= 1 && pools.every(([, ids]) => ids.every((id, at) => id === at)));
+    pools.length === 0 ||
+    (full.size === 1 && pools.every(([, ids]) => ids.every((id, at) => id === at)));
   // the Topic Operator of older versions remembers its topics, and deletes those whose KafkaTopic is gone (strimzi-kafka-operator#1593)
   const mayDeleteTopics = hasZooKeeper && fieldOf(kafka, 'spec', 'entityOperator', 'topicOperator') !== undefined;
   if (hasZooKeeper && isInOrder && !mayDeleteTopics) return undefined;
@@ -287,9 +281,9 @@ function withOldIds(kafka: KubeObject, claims: readonly string[], beside: readon
         ]
       : []),
     'create its KafkaTopic, KafkaUser and KafkaNodePool objects',
-    ...(isInOrder ? [] : pools).map(
+    ...(isInOrder ? [] : [...full]).map(
       ([pool, ids]) =>
-        `give pool ${pool} the node ids of its claims, or it may start on empty disks: ${kubectl('annotate', 'kafkanodepool', pool, '--overwrite', `${NEXT_IDS}=[${ids.join(',')}]`)}`,
+        `give pool ${pool} these node ids, or old disks may stay unused: ${kubectl('annotate', 'kafkanodepool', pool, '--overwrite', `${NEXT_IDS}=[${ids.join(',')}]`)}`,
     ),
   ];
   if (hasZooKeeper)

@@ -25,6 +25,7 @@ it.each([
   ['next-node-ids: "[0]"', pool(1, 'broker', { 'strimzi.io/next-node-ids': '[100-199]' }), claims(0)],
   ['has nodes 3, 4, and its claims are of 0, 3', { ...pool(2), status: { nodeIds: [3, 4] } }, claims(0, 3)],
   ['next-node-ids: "[3,5]"', pool(2, 'broker', { 'strimzi.io/next-node-ids': '[3-5]' }), claims(3, 5)],
+  ['next-node-ids: "[3,4,5]"', pool(3, 'broker', { 'strimzi.io/next-node-ids': '[3,5]' }), claims(3, 5)],
   ['does not have a place', pool(1), claims(0, 1)],
   ['brokers may then DELETE', pool(1, 'controller'), []],
   ['pv-0 waits for it', pool(1), [pvObject({ claim: 'shop/data-db-b-0' })]],
