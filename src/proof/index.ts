@@ -34,6 +34,7 @@ import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { misusedFindings } from './misused-disks.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
 import { newSecretFindings } from './new-secrets.ts';
+import { oldTagFindings } from './old-tags.ts';
 import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { findingsAmong, deployerFindings, unlistedFinding } from './deployers.ts';
@@ -270,7 +271,18 @@ async function claimsIn(
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
-  return [gone, missing, harmed, copied, ofPods, idle, refused, stand, crossed].flat();
+  return [
+    gone,
+    missing,
+    harmed,
+    copied,
+    ofPods,
+    idle,
+    refused,
+    stand,
+    crossed,
+    oldTagFindings(namespace, cloud ?? [], lost),
+  ].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -176,9 +176,8 @@ function untold(error: unknown): undefined {
 function notConfigured(target: string): never {
   throw new DrctlError('NotConfigured', 'user', `target ${target} has no AWS region, so drctl cannot reach EC2`, {
     nextSteps: [
-      `give it a region: repeat its "drctl target add ${target}" with --region REGION`,
+      `give it a region: repeat its "drctl target add ${target}" with --region REGION. Without disks in AWS, skip the step, or give --param ebs=false if the runbook has that parameter`,
       'if none of its disks is in AWS, leave the step out: --skip STEP --because "…"',
-      'only namespace-deleted and cluster-lost can leave all such steps out from the start: --param ebs=false',
     ],
   });
 }

@@ -73,8 +73,13 @@ async function hangingIn(
     volume.snapshotId !== undefined &&
     !chosen.has(volume.id) &&
     (byClaim.get(volume.madeFor.name)?.length ?? 0) > 1;
+  // the name of a PersistentVolume may stand for this disk; the id of another disk or of a snapshot does not
+  const isRejected = ({ volume, pv }: Disk): boolean =>
+    !pv &&
+    !chosen.has(volume.id) &&
+    /^(?:vol|snap)-/.test(situation.choices?.[`${namespace}/${volume.madeFor.name ?? ''}`] ?? '');
   const attached = own
-    .filter((disk) => !isOpen(disk))
+    .filter((disk) => !isOpen(disk) && !isRejected(disk))
     .flatMap(({ volume }) => volume.attachments.map((one) => ({ ...one, volume: volume.id, disk: volume })))
     .filter((one) => one.state !== 'detached' && (only?.includes(keyOf(one)) ?? true));
   if (attached.length === 0) return [];

@@ -76,7 +76,7 @@ export function passedLoss(
   survey: Survey,
   situation: Situation,
 ): { readonly lost?: string } {
-  const texts = [olderText(options, survey, situation), lateText(options)].flatMap((text) => text ?? []);
+  const texts = [othersText(options, survey, situation), lateText(options)].flatMap((text) => text ?? []);
   return texts.length === 0 ? {} : { lost: texts.join('. ') };
 }
 
@@ -88,23 +88,30 @@ function lateText(options: readonly Option[]): string | undefined {
   );
 }
 
-/** A disk keeps its cluster tag when it moves. So after two losses, the disk with the data has the name of the first cluster. */
-function olderText(options: readonly Option[], { cloud }: Survey, { cluster }: Situation): string | undefined {
+/**
+ * A disk keeps its cluster tag when it moves. So after two losses, the disk with the data has the name of the first cluster. And a newer disk of
+ * another cluster may show that a person has named the cluster of before a migration.
+ */
+function othersText(options: readonly Option[], { cloud }: Survey, { cluster }: Situation): string | undefined {
   if (cluster?.lost === undefined) return undefined;
   const idle = (cloud?.elsewhere ?? []).filter(({ attachments }) => attachments.length === 0);
   const byClaim = Map.groupBy(idle, (disk) => claimIn(disk)?.name);
-  const [older, ...more] = options
+  const [first, ...more] = options
     .filter((one) => isUnchosen(one) && one.match.claim.dumpedOn === undefined)
     .flatMap(({ match, only }) => {
-      const made = (only?.disk ?? match.own?.cloud)?.createTime ?? '';
-      return (byClaim.get(match.claim.name) ?? []).filter(({ createTime }) => createTime < made);
-    });
-  return (
-    older &&
-    `The older disk ${older.id} of claim ${claimIn(older)?.name ?? ''} is not used${moreText(more)}: its tags name cluster ${older.clusters.join(' and ')}. If your cluster had taken it over, as in an earlier recovery, THAT one has the data. Only then, run with ${lostFlags(cluster.lost, older)}`
-  );
+      const made = (only?.disk ?? match.own?.cloud)?.createTime;
+      const others = made === undefined ? [] : (byClaim.get(match.claim.name) ?? []);
+      return others.map((disk) => ({ disk, isOlder: disk.createTime < (made ?? '') }));
+    })
+    .toSorted((a, b) => Number(b.isOlder) - Number(a.isOlder));
+  if (!first) return undefined;
+  const { disk, isOlder } = first;
+  const unused = `disk ${disk.id} of claim ${claimIn(disk)?.name ?? ''} is not used${moreText(more)}: its tags name cluster ${disk.clusters.join(' and ')}`;
+  return isOlder
+    ? `The older ${unused}. If your cluster had taken it over, as in an earlier recovery, THAT one has the data. Only then, run with ${lostFlags(cluster.lost, disk)}`
+    : `The newer ${unused}. If that is the cluster that was lost, THAT one has the data. Only then, run with ${lostFlags([], disk)}`;
 }
 
-function moreText(more: readonly CloudVolume[]): string {
+function moreText(more: readonly unknown[]): string {
   return more.length === 0 ? '' : ` (and ${more.length} more like it)`;
 }

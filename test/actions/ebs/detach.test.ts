@@ -37,6 +37,19 @@ it('leaves a disk alone of which nobody can tell the cluster, and waits for one 
   expect(await plan(world('stopped', { volumes: [disk('detaching')] }))).toMatchObject({ items: [{ changes: [] }] });
 });
 
+it.each([
+  ['snap-1', 'satisfied'],
+  ['vol-9', 'satisfied'],
+  ['vol-0', 'changes'],
+  ['pv-of-a-dump', 'changes'],
+])('where a person has chosen %s for the claim of vol-0, the step is %s', async (choice, effect) => {
+  const attachments = [{ instance: 'i-1', state: 'attached' }];
+  const volumes = [ec2VolumeFor('vol-0', 'db', { attachments }, { KubernetesCluster: 'old' })];
+  const told = { cluster: { uid: 'u', servers: [], hasArgocd: false, lost: ['old'] }, choices: { 'shop/db': choice } };
+  const planned = await planIn(ebsDetach, { namespace: 'shop' }, world('stopped', { objects: [], volumes }), told);
+  expect(planned.effect).toBe(effect);
+});
+
 it('pv/rebind names a node that is not Ready and holds the disk, where Kubernetes does not know that', async () => {
   const dead = { ...nodeObject(), metadata: { name: 'dead' }, spec: { providerID: 'aws:///a/i-1' }, status: {} };
   const objects = [nodeObject(), dead, pvObject({ claim: 'shop/db', handle: 'vol-0' })];

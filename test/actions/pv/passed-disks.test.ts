@@ -67,6 +67,11 @@ describe('a disk that was made for the claim after the incident start', () => {
   });
 });
 
+it('names a newer, unused disk that another cluster has made for the claim', async () => {
+  const world = worldOf([disk('vol-0', 'prod-1', { createTime: '2025-01-01T00:00:00.000Z' }), disk('vol-1', 'prod-2')]);
+  expect(lossIn(await rebuilt(world))).toMatch(/^The newer disk vol-1 .* run with --lost-cluster prod-2$/);
+});
+
 describe('a disk with the tag of an earlier cluster', () => {
   const older = { createTime: '2025-01-01T00:00:00.000Z' };
   const both = [disk('vol-0', 'prod-0', older), disk('vol-1', 'prod-1')];
