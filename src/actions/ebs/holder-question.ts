@@ -1,7 +1,10 @@
+import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { ownerOf } from '../../inventory/match.ts';
-import type { Planned } from '../../model/action.ts';
+import type { Survey } from '../../inventory/survey.ts';
+import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { MOVED_TAGS, OWNER_TAGS } from '../../model/owner-tags.ts';
+import { givingUp } from '../pv/blocked-claims.ts';
 import type { Holder, Holders, Tie } from './holders.ts';
 
 const TIES: Readonly<Record<Tie, string>> = {
@@ -19,7 +22,7 @@ const TIES: Readonly<Record<Tie, string>> = {
  * One question with every answer, before a disk is made or bound. A person who is shown only some of the answers takes the right one to be among
  * them. Where a later question has all of them, that one is asked instead.
  */
-export function askWhichHolder(claims: readonly Holders[]): Planned | undefined {
+export function askWhichHolder(claims: readonly Holders[], survey: Pick<Survey, 'cloud'> = {}): Planned | undefined {
   const doubted = claims.filter(isTangled);
   const [first] = doubted;
   if (!first) return undefined;
@@ -34,6 +37,9 @@ export function askWhichHolder(claims: readonly Holders[]): Planned | undefined 
       ...(first.gone === undefined ? [] : ['if none is right, look for a backup: velero backup get']),
     ],
     lasting: true,
+    ...(doubted.every((one) => isOnlyElsewhere(one, survey)) && {
+      guards: doubted.map(({ claim }) => givingUp(claim)),
+    }),
     evidence: [
       {
         title: 'Disks and snapshots that could be right',
@@ -42,6 +48,25 @@ export function askWhichHolder(claims: readonly Holders[]): Planned | undefined 
       },
     ],
   };
+}
+
+/** Without the claims of which only disks of other clusters were found, and which a person has given up. */
+export function withoutGivenUp<
+  Seen extends { holders: readonly Holders[]; expected: readonly ExpectedClaim[]; survey: Survey },
+>(seen: Seen, situation: Situation): Seen {
+  const left = seen.holders.filter(
+    (one) => isOnlyElsewhere(one, seen.survey) && isOverridden(givingUp(one.claim), situation),
+  );
+  if (left.length === 0) return seen;
+  const names = new Set(left.map(({ claim }) => claim.name));
+  const holders = seen.holders.filter(({ claim }) => !names.has(claim.name));
+  return { ...seen, holders, expected: seen.expected.filter(({ name }) => !names.has(name)) };
+}
+
+/** Then none of the answers may be right. */
+function isOnlyElsewhere({ claim, all }: Holders, { cloud }: Pick<Survey, 'cloud'>): boolean {
+  const isTheirs = (one: Holder): boolean => cloud?.elsewhere?.some(({ id }) => id === idOf(one)) === true;
+  return claim.chosen === undefined && all.length > 0 && all.every(isTheirs);
 }
 
 /** The other questions know disks with tags or a PersistentVolume, or else one such disk and the known snapshots. */

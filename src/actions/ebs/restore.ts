@@ -36,7 +36,7 @@ import { besideChosen, chosenTwice } from './chosen-snapshots.ts';
 import { askAboutDead, hasOnlyDeadVolumes } from './dead-volumes.ts';
 import { diskReads } from './disks.ts';
 import { unencryptedText } from './encryption.ts';
-import { askWhichHolder } from './holder-question.ts';
+import { askWhichHolder, withoutGivenUp } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
 import { askAboutMoved, type MovedDisk, movedDisksOf, notedBindings } from './moved-snapshots.ts';
 import { type Found, grownText, newDiskFor, onceOnly, waitForNew } from './new-disks.ts';
@@ -196,11 +196,12 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   return { ...found, survey: seen, expected, objects: [...here, ...running], classes, unsure };
 }
 
-function plan({ namespace }: Wanted, seen: Seen, situation: Situation): Planned {
+function plan({ namespace }: Wanted, all: Seen, situation: Situation): Planned {
+  const seen = withoutGivenUp(all, situation);
   const { found, unclear, choices, lost, ofOthers, dead } = lookThrough(seen, situation);
   const isGone = (volumeId: string): boolean => !seen.survey.cloud?.volumes.some(({ id }) => id === volumeId);
   const doubted =
-    askWhichHolder(seen.holders) ??
+    askWhichHolder(seen.holders, seen.survey) ??
     askAboutMoved(seen.byHand, choices, oldDisksIn(seen.survey, situation), situation) ??
     askAboutStrangers(seen, [...new Set([...unclear, ...choices])], situation) ??
     blockedByOrphans(choices, seen, situation) ??

@@ -4,6 +4,7 @@ import { prove } from '../../../src/proof/index.ts';
 import { make } from '../../consequences/objects.ts';
 import { claimObject, ec2Snapshot, ec2Volume, ec2VolumeFor, nodeObject, pvObject } from '../../inventory/objects.ts';
 import { type Ec2Volume, stillWorld } from '../../inventory/still-world.ts';
+import { overriding } from '../argocd/hub.ts';
 import { blockedBecause, planIn } from '../planning.ts';
 
 const impactAt = '2026-11-20T10:00:00Z';
@@ -58,4 +59,16 @@ it('offers the snapshot of the lost cluster, where a dump names the disk of anot
   const cluster = { uid: 'u', servers: [], hasArgocd: false, lost: ['prod'] };
   const planned = await planIn(ebsRestore, { namespace: 'shop', manifests: 'm' }, still, { impactAt, cluster });
   expect(blockedBecause(planned)).toContain('which is gone; cluster prod): --choose shop/a=snap-1');
+});
+
+it('lets a person give up a claim of which only the disk of another cluster is found', async () => {
+  const theirs = ec2VolumeFor('vol-a', 'a', {}, { KubernetesCluster: 'staging' });
+  const snapshots = [ec2Snapshot('snap-a', 'vol-a', { tags: ec2VolumeFor('vol-a', 'a').tags })];
+  const files = [{ path: '/runbooks/m/a.yaml', text: JSON.stringify(make('v1 PersistentVolumeClaim shop/a')) }];
+  const still = { objects: [nodeObject()], files, volumes: [theirs], snapshots };
+  const told = { impactAt, cluster: { uid: 'u', servers: [], hasArgocd: false, lost: ['prod'] } };
+  const asked = await planIn(ebsRestore, { namespace: 'shop', manifests: 'm' }, still, told);
+  expect(blockedBecause(asked)).toContain('only vol-a may have data');
+  const given = { ...told, ...overriding(asked, 'no-volume:shop/a') };
+  expect((await planIn(ebsRestore, { namespace: 'shop', manifests: 'm' }, still, given)).effect).toBe('satisfied');
 });
