@@ -11,7 +11,7 @@ import type { Meant } from './workloads.ts';
 
 type Place = Pick<Ground, 'namespace' | 'claims' | 'mounted'>;
 
-/** Claims have come back for more members than the set runs, and its manifest does not say how many it needs. */
+/** Claims have come back for more members than the set runs, and its manifest does not say how many it needs. It does not grow by itself. */
 export function idleSetFindings(
   set: Meant,
   { namespace, claims }: Place,

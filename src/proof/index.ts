@@ -266,23 +266,12 @@ async function claimsIn(
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
   const ofPods = recovered.onlyData ? [] : [...waiting, ...idleDatabaseFindings(said.operated, place, pods, from)];
-  // such a set does not grow by itself, so this counts before users are let in
   const idle = said.unsized.flatMap((set) => idleSetFindings(set, place, pods, from));
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
-  return [
-    gone,
-    missing,
-    harmed,
-    copied,
-    ofPods,
-    idle,
-    refused,
-    stand,
-    crossed,
-    oldTagFindings(namespace, cloud ?? [], lost),
-  ].flat();
+  const tagged = oldTagFindings(namespace, cloud ?? [], lost);
+  return [gone, missing, harmed, copied, ofPods, idle, refused, stand, crossed, tagged].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */
