@@ -72,7 +72,7 @@ function isOfOthers({ cluster, frozen }: ApplicationFacts): boolean {
 
 function switchedOn(one: ApplicationFacts, by: string): Reason {
   const cluster = clusterLabelOf(one.to);
-  const because = `Application ${one.name} deploys to ${cluster}, and somebody has switched its auto-sync off. After this step ${by} may switch it on again. Ask its owner. Go on all the same?`;
+  const because = `Application ${one.name} deploys to ${cluster}, and its auto-sync is off. After this step ${by} may switch it on. Ask its owner. Go on all the same?`;
   const reason = reasonOf(one, { name: 'other-cluster', overridable: true, found: cluster, because, next: [] });
   return { ...reason, guard: { ...reason.guard, asks: true } };
 }

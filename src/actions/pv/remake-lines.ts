@@ -101,9 +101,10 @@ function adoptionLines({ live }: Match): string[] {
   });
 }
 
-/** A StatefulSet that runs takes no other class in its template. The class of a free volume can be changed, and its disk stays as it is. */
+/** A StatefulSet that runs takes no other class in its template. The class of a volume that is not Bound can be changed, and its disk stays as it is. */
 export function classLines({ claim: { storageClass = '' }, own }: Match): string[] {
-  if (!own || own.pv.phase === 'Bound') return [];
+  // without a claimRef, any claim of that class could then take it
+  if (!own?.pv.claim || own.pv.phase === 'Bound') return [];
   const patch = JSON.stringify({ spec: { storageClassName: storageClass } });
   return [
     `or give the volume the class of the claim: ${commandLine(['kubectl', 'patch', 'pv', own.pv.name, '-p', patch])}`,
