@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { assertCode, folder, Place } from './program.ts';
 import { documentOf, statusOf } from './runs.ts';
+import { hasScript, Terminal } from './terminal.ts';
 
 let place: Place;
 let dir: string;
@@ -97,30 +98,39 @@ test('with --manifests, nothing is read from the old place', async () => {
   expect(place.writes().filter(({ path }) => path.endsWith('/configmaps/z'))).toEqual([]);
 });
 
-test('an archive asks before its check runs, with keys that only its journal has, and after an undo', async () => {
-  configMap('m', 'a');
-  const [armed, ran] = [join(dir, 'armed'), join(dir, 'ran')];
-  const verify = `[{command: [sh, -c, 'test -e ${armed} && touch ${ran}'], expect: self.exitCode == 0, within: 1s}]`;
-  const steps = (keys: string) => [
-    '{id: make, uses: kube/apply, with: {path: m}}',
-    '{id: set, uses: kube/patch, with: {apiVersion: v1, kind: ConfigMap, namespace: default, name: a, patch: {data: {w: x}}}}',
-    STOP,
-    `{id: w, forEach: '${keys}', ${WAIT}, onFailure: pause, verify: ${verify}}`,
-  ];
-  const run = await paused(write(steps('["k"]')));
-  await answer(run, 'go');
-  assertCode(await place.run(['resume', run]), 4);
-  write(steps('["k"].filter(x, x == "n")'));
-  await place.run(['resume', run, ...ACCEPT]);
-  const archive = join(dir, 'run.json');
-  assertCode(await place.run(['runs', 'export', run, '--out', archive]), 0);
-  await place.run(['abort', run, '--because', 'moved']);
-  for (const path of [join(dir, 'own.yaml'), join(place.state, 'runs', run)]) rmSync(path, { recursive: true });
-  writeFileSync(armed, '');
-  assertCode(await place.run(['runs', 'import', archive]), 0);
-  assertCode(await place.run(['undo', run, 'set', '--yes']), 0);
-  const resume = ['resume', run, '--json', '--skip', 'set', '--because', 'undone'];
-  expect((await place.run(resume)).stderr).toMatch(/came from an archive.*At stop, "go" was chosen there/);
-  expect((await place.run([...resume, '--yes'])).stderr).toContain('Run this to check');
-  expect(existsSync(ran)).toBe(false);
-}, 120_000);
+test.runIf(hasScript)(
+  'an archive asks before its check runs, with keys that only its journal has, and after an undo',
+  async () => {
+    configMap('m', 'a');
+    const [armed, ran] = [join(dir, 'armed'), join(dir, 'ran')];
+    const verify = `[{command: [sh, -c, 'test -e ${armed} && touch ${ran}'], expect: self.exitCode == 0, within: 1s}]`;
+    const steps = (keys: string) => [
+      '{id: make, uses: kube/apply, with: {path: m}}',
+      '{id: set, uses: kube/patch, with: {apiVersion: v1, kind: ConfigMap, namespace: default, name: a, patch: {data: {w: x}}}}',
+      STOP,
+      `{id: w, forEach: '${keys}', ${WAIT}, onFailure: pause, verify: ${verify}}`,
+    ];
+    const run = await paused(write(steps('["k"]')));
+    await answer(run, 'go');
+    assertCode(await place.run(['resume', run]), 4);
+    write(steps('["k"].filter(x, x == "n")'));
+    await place.run(['resume', run, ...ACCEPT]);
+    const archive = join(dir, 'run.json');
+    assertCode(await place.run(['runs', 'export', run, '--out', archive]), 0);
+    await place.run(['abort', run, '--because', 'moved']);
+    for (const path of [join(dir, 'own.yaml'), join(place.state, 'runs', run)]) rmSync(path, { recursive: true });
+    writeFileSync(armed, '');
+    assertCode(await place.run(['runs', 'import', archive]), 0);
+    // no flag answers for changes that only the archive tells of
+    assertCode(await place.run(['undo', run, 'set', '--yes']), 4);
+    const terminal = new Terminal(place, ['undo', run, 'set']);
+    await terminal.sees(/for details:/);
+    terminal.type('sandbox\r');
+    assertCode(await terminal.ended, 0);
+    const resume = ['resume', run, '--json', '--skip', 'set', '--because', 'undone'];
+    expect((await place.run(resume)).stderr).toMatch(/came from an archive.*At stop, "go" was chosen there/);
+    expect((await place.run([...resume, '--yes'])).stderr).toContain('Run this to check');
+    expect(existsSync(ran)).toBe(false);
+  },
+  300_000,
+);

@@ -1,10 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { assertCode, ended, oldNode, Place, until, type Child, type Ended } from './program.ts';
+import { assertCode, oldNode, Place, until } from './program.ts';
 import { documentOf, RUN, statusOf } from './runs.ts';
-
-/** util-linux: runs a command on a terminal of its own. Where it is missing, the tests on a terminal are left out. */
-const hasScript = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
+import { hasScript, Terminal } from './terminal.ts';
 
 describe.runIf(hasScript)('on a terminal', () => {
   let place: Place;
@@ -17,39 +14,10 @@ describe.runIf(hasScript)('on a terminal', () => {
 
   afterAll(() => place.close());
 
-  /** A terminal of 120 columns: what was shown on it, what is typed into it. */
-  class Terminal {
-    readonly child: Child;
-    readonly ended: Promise<Ended>;
-    #text = '';
-    #seen = 0;
-
-    constructor(args: readonly string[], node = process.execPath) {
-      const words = [node, place.program.bin, ...place.args(args)].map((word) => `'${word}'`).join(' ');
-      this.child = place.program.startCommand(['script', '-qec', `stty cols 120 rows 40; exec ${words}`, '/dev/null']);
-      this.child.stdout?.on('data', (chunk: Buffer) => (this.#text += chunk.toString()));
-      this.ended = ended(this.child);
-    }
-
-    /** Waits for words that were not there at the last `sees`. */
-    async sees(words: RegExp): Promise<string> {
-      return until(`the terminal to show ${String(words)}`, () => {
-        const found = words.exec(this.#text.slice(this.#seen));
-        if (!found) return undefined;
-        this.#seen += found.index + found[0].length;
-        return found[0];
-      });
-    }
-
-    type(keys: string): void {
-      this.child.stdin?.write(keys);
-    }
-  }
-
   const PLAIN = ['run', 'namespace-deleted', '--target', 'sandbox'];
 
   test('"no" to the plan ends calmly with exit 3, and nothing was written', async () => {
-    const terminal = new Terminal(PLAIN);
+    const terminal = new Terminal(place, PLAIN);
     await terminal.sees(/yes or no, \? for details:/);
     terminal.type('no\r');
     const { code, stdout } = await terminal.ended;
@@ -59,7 +27,7 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('Enter alone, and words that are no answer, are no answer', async () => {
-    const terminal = new Terminal(PLAIN);
+    const terminal = new Terminal(place, PLAIN);
     await terminal.sees(/yes or no, \? for details:/);
     terminal.type('\r');
     terminal.type('perhaps\r');
@@ -72,7 +40,7 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('a person drives it from the first question to the end', { timeout: 40_000 }, async () => {
-    const terminal = new Terminal(PLAIN);
+    const terminal = new Terminal(place, PLAIN);
     const over = terminal.ended.then(() => 'over');
     for (;;) {
       // a prompt is drawn again for each key, its headline once
@@ -98,7 +66,7 @@ describe.runIf(hasScript)('on a terminal', () => {
     '? at the data check says how to read a record; no at the last to-do of a drill says how far it came',
     { timeout: 90_000 },
     async () => {
-      const terminal = new Terminal(['drill', 'namespace-deleted']);
+      const terminal = new Terminal(place, ['drill', 'namespace-deleted']);
       for (;;) {
         const shown = await terminal.sees(
           /(?:QUESTION|TO-DO) [\s\S]*?(?:sandbox \(for yes\) or no|yes or no|done or no), /,
@@ -132,7 +100,7 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('the question on a terminal is answered from another one: no', async () => {
-    const terminal = new Terminal(PLAIN);
+    const terminal = new Terminal(place, PLAIN);
     await terminal.sees(/yes or no, \? for details:/);
     const status = await statusOf(place);
     const [question] = status.questions;
@@ -144,7 +112,7 @@ describe.runIf(hasScript)('on a terminal', () => {
   });
 
   test('a terminal that is closed pauses the run', async () => {
-    const terminal = new Terminal(PLAIN);
+    const terminal = new Terminal(place, PLAIN);
     await terminal.sees(/yes or no, \? for details:/);
     terminal.child.kill('SIGKILL');
     await terminal.ended;
@@ -159,7 +127,7 @@ describe.runIf(hasScript)('on a terminal', () => {
       { verb: 'create', resource: 'persistentvolumeclaims', times: 1 },
       { delayMs: 1_000 },
     );
-    const terminal = new Terminal([...PLAIN, '--yes']);
+    const terminal = new Terminal(place, [...PLAIN, '--yes']);
     await place.untilMet(slow);
     terminal.child.kill('SIGKILL');
     await terminal.ended;
@@ -175,7 +143,7 @@ describe.runIf(hasScript)('on a terminal', () => {
       { verb: 'create', resource: 'persistentvolumeclaims', times: 1 },
       { delayMs: 3_000 },
     );
-    const terminal = new Terminal([...PLAIN, '--yes'], oldNode ?? process.execPath);
+    const terminal = new Terminal(place, [...PLAIN, '--yes'], oldNode ?? process.execPath);
     await place.untilMet(slow);
     terminal.type('\x03');
     const { code, stdout } = await terminal.ended;
@@ -189,7 +157,7 @@ describe.runIf(hasScript)('on a terminal', () => {
     'Ctrl-C twice ends the process while the cluster does not answer, and the run can be resumed',
     { timeout: 90_000 },
     async () => {
-      const terminal = new Terminal([...PLAIN, '--yes']);
+      const terminal = new Terminal(place, [...PLAIN, '--yes']);
       await until('a first write', () => place.writes().length > 0);
       const hanging = await place.fault({}, { delayMs: 600_000 });
       await place.untilMet(hanging);
