@@ -31,7 +31,7 @@ export async function newSecretFindings(
   const found = await pLimit(8).map(new Map(used), async ([name, claim]): Promise<Finding[]> => {
     const secret = await unlessForbidden(kube.get({ apiVersion: 'v1', kind: 'Secret', namespace, name }), undefined);
     if (!secret || !isMadeBetween(secret, since, claim.createdAt)) return [];
-    const text = `Secret ${namespace}/${name} was made after the incident start, and Velero has not restored it. A password or key in it may not fit the restored data of claim ${claim.name}. To mend it, delete it and make it again with the old values`;
+    const text = `Secret ${namespace}/${name} was made after the incident start, and Velero has not restored it. A password or key in it may not fit the restored data of claim ${claim.name}. If it does not fit, save a copy of it. Then delete it, and make it again with the old values`;
     return [{ state: 'unseen', text, look: `kubectl describe secret -n ${namespace} ${name}` }];
   });
   return found.flat();

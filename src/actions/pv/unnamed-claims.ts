@@ -173,7 +173,7 @@ export function unlabelledText(matches: readonly Match[], manifests: readonly Ku
     if (live || claim.chosen === undefined || Object.keys(claim.labels ?? {}).length > 0) return [];
     const owner = unknown.find(({ metadata }) => `-${claim.name}-`.includes(`-${metadata.name}-`));
     return owner
-      ? `Claim ${claim.name} gets no labels, and drctl does not know the operator of ${owner.kind} ${owner.metadata.name}. If that finds its claims by labels, it starts EMPTY. Then first add a manifest of each claim, with its labels`
+      ? `Claim ${claim.name} gets no labels, and drctl does not know the operator of ${owner.kind} ${owner.metadata.name}. If that operator finds its claims by labels, it starts EMPTY. To prevent that, first add a manifest of each claim, with its labels`
       : [];
   });
   return text;
