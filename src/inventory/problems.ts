@@ -165,7 +165,9 @@ function notFree(
   if (!by)
     return {
       code: 'two-volumes',
-      text: `drctl has found no PersistentVolume for the chosen ${chosen} in namespace ${namespace}${whose}`,
+      text: chosen.startsWith('snap-')
+        ? `no disk has been made from the chosen ${chosen} yet`
+        : `drctl has found no PersistentVolume for the chosen ${chosen} in namespace ${namespace}${whose}`,
     };
   const text = `the chosen ${chosen} is held by claim ${by.namespace}/${by.name}`;
   const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;

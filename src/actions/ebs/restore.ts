@@ -62,7 +62,7 @@ import {
 import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
 import { archiveText, expiryText, lateText, membersText, olderText, sinceText, unsaidText } from './snapshot-notes.ts';
-import { askAboutStrangers } from './strangers-data.ts';
+import { askAboutStrangers, blockedByUntagged } from './strangers-data.ts';
 import { type Vanished, vanishedIn, vanishedText } from './vanished-snapshots.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
 
@@ -225,6 +225,8 @@ function plan({ namespace }: Wanted, all: Seen, situation: Situation): Planned {
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear, situation);
+  const untagged = blockedByUntagged(seen, choices, situation);
+  if (untagged) return untagged;
   const { nodes, volumes } = seen.survey;
   const zonesOf = (counts: Parameters<typeof disksIn>[1]) =>
     [...disksIn(seen.survey, counts)].map(([name, { zone }]) => [name, zone] as const);

@@ -4,9 +4,12 @@ import { DISK_MADE_TAG, isOfOldVolume } from '../../inventory/copies.ts';
 import type { OwnedSnapshot } from '../../inventory/disks.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import type { Planned, Situation } from '../../model/action.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { BOUND_TAG } from '../../model/owner-tags.ts';
+import { commandLine } from '../../model/quote.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
+import { noClusterTag } from '../pv/shared-account.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
 import { dumpedDiskOf, isOutdated, seenAt } from './moved-snapshots.ts';
 import { oldDisksIn, withoutOldVolume } from './old-disks.ts';
@@ -50,6 +53,50 @@ export function askAboutStrangers(seen: Seen, choices: readonly Choice[], situat
     return besideLate(of, snapshot?.id ?? id, [...rivals, ...others]);
   }
   return undefined;
+}
+
+/**
+ * Stops at a snapshot that only the tags of its claim lead to, while other disks or snapshots of the namespace have the tag of this cluster too.
+ * A driver tags all its disks alike, so it may be of another cluster. `pv/rebuild` does the same for disks.
+ */
+export function blockedByUntagged(
+  { survey, snapshots }: Seen,
+  choices: readonly Choice[],
+  situation: Situation,
+): Planned | undefined {
+  const { volumes = [], unclear = [] } = survey.cloud ?? {};
+  const doubted = new Set(unclear);
+  const ours = [
+    ...volumes.filter(({ id }) => !doubted.has(id)),
+    ...snapshots.flatMap(({ snapshot, owner }) => (owner.is === 'target' ? snapshot : [])),
+  ];
+  if (!ours.some(({ clusters }) => clusters.length > 0)) return undefined;
+  const untagged = snapshots.flatMap(({ snapshot, owner }) =>
+    owner.is === 'unclear' && clustersOfData(snapshot).length === 0 ? snapshot : [],
+  );
+  const ids = new Set(untagged.map(({ id }) => id));
+  const known = new Set(survey.volumes.map(({ handle }) => ec2VolumeIdOf(handle)));
+  const [first, ...more] = choices.flatMap(({ claim, only }) => {
+    if (!only || !ids.has(only.id) || claim.chosen !== undefined) return [];
+    return known.has(only.volumeId) || dumpedDiskOf(claim) === only.volumeId ? [] : { claim, only };
+  });
+  if (!first) return undefined;
+  const { namespace, name } = first.claim;
+  // by their disks: a newer snapshot of the same disk is no new doubt
+  const sources = [...new Set(untagged.map(({ volumeId }) => volumeId))];
+  const guard = noClusterTag(namespace, sources, 'If these snapshots are of your cluster');
+  if (isOverridden(guard, situation)) return undefined;
+  const all = [first, ...more].slice(0, 10).map(({ only }) => only.id);
+  return {
+    effect: 'blocked',
+    because: `${first.only.id}${more.length > 0 ? ` (and ${more.length} more)` : ''} has the tags of claim ${namespace}/${name}, but no cluster tag. Other disks or snapshots of ${namespace} have one. It may have the data of another cluster`,
+    next: [
+      `see who took it, and of which disk: ${commandLine(['aws', 'ec2', 'describe-snapshots', '--snapshot-ids', ...all])}`,
+      `if you know another disk or snapshot of this claim: --choose ${namespace}/${name}=ID`,
+    ],
+    guards: [guard],
+    lasting: true,
+  };
 }
 
 /** By claim: snapshots from after the incident start, of disks that are gone and whose age nothing tells. A cleanup job often takes such a last one. */

@@ -49,14 +49,8 @@ export function blockedByUntagged(
   if (!neighbour || !first) return undefined;
   const disks = [first, ...more].map(({ disk }) => disk);
   const { namespace } = first.claim;
-  const means = 'if no other cluster uses these disks';
-  const guard: Guard = {
-    name: 'no-cluster-tag',
-    object: namespace,
-    evidence: digestOf(namespace),
-    overridable: true,
-    means,
-  };
+  const untagged = cloud?.volumes.filter(({ clusters }) => clusters.length === 0).map(({ id }) => id) ?? [];
+  const guard = noClusterTag(namespace, untagged, 'If no other cluster uses these disks');
   if (isOverridden(guard, situation)) return undefined;
   return {
     effect: 'blocked',
@@ -64,6 +58,11 @@ export function blockedByUntagged(
     next: [`ask each other cluster: kubectl --context OTHER-CLUSTER get pv -o yaml | grep ${patternOf(disks)}`],
     guards: [guard],
   };
+}
+
+/** `ids` are all that lack the tag, also those that are done. So an override holds while a step goes on, and not for one that comes later. */
+export function noClusterTag(namespace: string, ids: readonly string[], means: string): Guard {
+  return { name: 'no-cluster-tag', object: namespace, evidence: digestOf(ids.toSorted()), overridable: true, means };
 }
 
 /** Staging is often restored from the backups of production, and its disks then have the tags of production. */
