@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { clientOf, type Client } from '../cluster/client.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import type { ClusterAccess } from '../cluster/access.ts';
 import { keepSection } from './page.ts';
-import { median, percent, times, type Row } from './measure.ts';
+import { median, percent, ratio, times, type Row } from './measure.ts';
 import { paceOf, untilCalm } from './real/audit.ts';
 import { drctl, kubectl, raw, type Ran } from './real/competitors.ts';
-import { firstClaim, layVolumes } from './real/volumes.ts';
+import { firstClaim, type Laid, layVolumes } from './real/volumes.ts';
 import { tableOf } from './table.ts';
 
 const CONCURRENCIES = [8, 16, 32, 64] as const;
@@ -27,13 +27,20 @@ interface Round {
   readonly xargs: number;
 }
 
-/** `node test/bench/real.ts [--write] [--rounds N] [few|many|whole|pace]`: on a real control plane, one of its own for each round. */
+/**
+ * `node test/bench/real.ts [--write] [--rounds N] [few|many|whole|pace]`: on a real control plane, one of its own for each round.
+ * `--against CLONE [--volumes N]` compares the patches with those of another clone of drctl, which is built.
+ */
 const words = process.argv.slice(2);
-const rounds = words.includes('--rounds') ? Number(words[words.indexOf('--rounds') + 1]) : 3;
+const valueOf = (flag: string): string | undefined =>
+  words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
+const rounds = Number(valueOf('--rounds') ?? 3);
+const clone = valueOf('--against');
 const wanted = (name: string): boolean =>
-  !['few', 'many', 'whole', 'pace'].some((one) => words.includes(one)) || words.includes(name);
+  !['few', 'many', 'whole', 'pace', '--against'].some((one) => words.includes(one)) || words.includes(name);
 
 const rows: Row[] = [];
+if (clone !== undefined) rows.push(await against(clone, Number(valueOf('--volumes') ?? 2_000)));
 if (wanted('few')) rows.push(...(await few(2_000)));
 if (wanted('many')) rows.push(await many(10_000));
 if (wanted('whole')) rows.push(...(await whole(10_000)));
@@ -111,38 +118,61 @@ async function oneRound(cluster: ClusterAccess, api: Client, count: number, roun
   return { own, raw: raws, loop, xargs };
 }
 
-/**
- * The patches alone. Each turn gets a new control plane with the same volumes, since a fuller one is slower.
- * The order turns round by round.
- */
+/** Patches a second of one competitor, on volumes that were just laid. */
+type Turn = (cluster: ClusterAccess, api: Client, volumes: Laid) => Promise<number>;
+
 async function many(count: number): Promise<Row> {
-  const own: number[] = [];
-  const raws: number[] = [];
-  const turns = [
-    async (cluster: ClusterAccess, api: Client) => {
-      const volumes = await laid(cluster, api, 'own', count);
-      const { patches } = await drctl(cluster, volumes, 'pv/rebind', firstClaim(api, volumes));
-      if (patches.count !== count) throw new Error(`drctl patched ${patches.count} of ${count}`);
-      own.push(paceOf(patches));
-    },
-    async (cluster: ClusterAccess, api: Client) => {
-      raws.push(await raw(cluster, await laid(cluster, api, 'own', count), BEST));
-    },
-  ];
-  const said = (): string => own.map((one, at) => `${one.toFixed(0)}/s against ${raws[at]?.toFixed(0)}/s`).join(', ');
-  for (let round = 0; round < rounds; round += 1) {
-    for (const turn of round % 2 === 0 ? turns : turns.toReversed()) await onCluster(RAISED, turn);
-    process.stderr.write(`${round + 1} of ${rounds} rounds: ${said()}\n`);
-  }
-  const reached = median(own.map((one, at) => one / (raws[at] ?? Number.NaN)));
+  const { reached, detail } = await inTurns(count, (cluster, _, volumes) => raw(cluster, volumes, BEST));
   return {
     what: `\`pv/rebind\` of ${count} volumes, the patches`,
     against: `raw HTTP, ${BEST} in flight`,
     found: percent(reached),
     aim: '80 %',
     met: reached >= 0.8,
-    detail: `by round: ${said()}`,
+    detail,
   };
+}
+
+async function against(folder: string, count: number): Promise<Row> {
+  const { reached, detail } = await inTurns(count, patchesOf(resolve(folder, 'bin/run.js')));
+  return {
+    what: `\`pv/rebind\` of ${count} volumes, the patches`,
+    against: 'another build',
+    found: percent(reached),
+    aim: '95 %',
+    met: reached >= 0.95,
+    detail,
+  };
+}
+
+function patchesOf(program?: string): Turn {
+  return async (cluster, api, volumes) => {
+    const { patches } = await drctl(cluster, volumes, 'pv/rebind', { enough: firstClaim(api, volumes), program });
+    if (patches.count !== volumes.count) throw new Error(`drctl patched ${patches.count} of ${volumes.count}`);
+    return paceOf(patches);
+  };
+}
+
+/**
+ * The patches alone. Each turn gets a new control plane with the same volumes, since a fuller one is slower.
+ * The order turns round by round.
+ */
+async function inTurns(count: number, other: Turn): Promise<{ reached: number; detail: string }> {
+  const own: number[] = [];
+  const others: number[] = [];
+  const turns = [
+    { turn: patchesOf(), paces: own },
+    { turn: other, paces: others },
+  ];
+  const said = (): string => own.map((one, at) => `${one.toFixed(0)}/s against ${others[at]?.toFixed(0)}/s`).join(', ');
+  for (let round = 0; round < rounds; round += 1) {
+    for (const { turn, paces } of round % 2 === 0 ? turns : turns.toReversed())
+      paces.push(
+        await onCluster(RAISED, async (cluster, api) => turn(cluster, api, await laid(cluster, api, 'own', count))),
+      );
+    process.stderr.write(`${round + 1} of ${rounds} rounds: ${said()}\n`);
+  }
+  return { reached: ratio(own, others), detail: `by round: ${said()}` };
 }
 
 /** Retained and rebound, to the end of the last look. */

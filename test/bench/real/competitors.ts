@@ -21,19 +21,19 @@ export interface Ran {
   readonly megabytes: number;
 }
 
-/** `drctl run` of one step over a set, as a process of its own with a state of its own. `enough` pauses it, as Ctrl-C does. */
+/** `drctl run` of one step over a set, as a process of its own with a state of its own. `enough` pauses it, as Ctrl-C does. `program` is that of another build. */
 export async function drctl(
   cluster: ClusterAccess,
   laid: Laid,
   action: 'pv/rebind' | 'pv/retain',
-  enough?: Promise<void>,
+  { enough, program = DRCTL }: { readonly enough?: Promise<void>; readonly program?: string | undefined } = {},
 ): Promise<Ran> {
   const dir = mkdtempSync(join(tmpdir(), 'drctl-bench-'));
   try {
     const config = join(dir, 'drctl.yaml');
     const { kubeconfig } = cluster.users.admin;
     const target = ['--kubeconfig', kubeconfig, '--context', 'admin', '--class', 'staging'];
-    await run(process.execPath, [DRCTL, 'target', 'add', 'real', ...target, '--config', config]);
+    await run(process.execPath, [program, 'target', 'add', 'real', ...target, '--config', config]);
     const runbook = join(dir, 'bench.yaml');
     writeFileSync(runbook, runbookOf(laid, action));
     const memory = join(dir, 'memory');
@@ -47,14 +47,17 @@ export async function drctl(
       dir,
       '--target',
       'real',
-      // else the volumes that were just laid count as new, and the last look doubts them
-      `--incident-start=${new Date(began).toISOString()}`,
+      // else the volumes that were just laid count as new, and the last look doubts them. Older builds know only this name of --incident-start
+      `--impact-at=${new Date(began).toISOString()}`,
       '--yes',
       '--json',
       '--progress',
       'none',
     ];
-    await run(process.execPath, ['--import', MEMORY, DRCTL, ...args], { env: { DRCTL_BENCH_MEMORY: memory }, enough });
+    await run(process.execPath, ['--import', MEMORY, program, ...args], {
+      env: { DRCTL_BENCH_MEMORY: memory },
+      enough,
+    });
     const ended = Date.now();
     const audit = join(cluster.directory, 'audit.jsonl');
     const seen = { agent: 'drctl/', since: began };
