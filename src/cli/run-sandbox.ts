@@ -100,7 +100,7 @@ function show(document: unknown, json: boolean, text: string): void {
 export async function startPinned(directory: string): Promise<SandboxStatus> {
   let status: SandboxStatus;
   try {
-    forget(directory);
+    if (!(await sandboxProgramStatus(directory)).running) forget(directory);
     status = await startSandboxProgram(directory);
   } catch (error) {
     throw new DrctlError('SandboxNotStarted', 'user', messageOf(error), {

@@ -124,3 +124,9 @@ test('a drill without a terminal starts its own sandbox, recovers it, compares, 
   expect(drilled.stderr).toMatch(/^DRILL /);
   expect(readdirSync(join(state, 'drills'))).toEqual([]);
 });
+
+test('a second start of the sandbox is refused, and leaves the first one as it is', async () => {
+  await place.reset();
+  expect((await place.run(['sandbox', 'start'])).stderr).toContain('already running');
+  assertCode(await place.run(PLAN), 0);
+});
