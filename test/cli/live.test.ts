@@ -265,3 +265,10 @@ it('says so when a step that waits for nothing has been silent for long', () => 
   expect(changing().after(45_000).frame()).toContain('NO NEWS for 45s. If this step is not slow, check your network');
   expect(doneOne(changing().after(45_000), 'a').frame()).not.toContain('NO NEWS');
 });
+
+it('says so too when what a step waits for has not been looked at for long', () => {
+  const wait = { because: 'waits for Pod etcd-0 to end', items: 1, elapsed: 0, limit: 600_000 };
+  const waiting = () => changing().tell('step.waiting', wait, 'retain');
+  expect(waiting().after(10_000).frame()).not.toContain('NO NEWS');
+  expect(waiting().after(45_000).frame()).toContain('NO NEWS for 45s');
+});

@@ -118,3 +118,10 @@ test('a step that is done again does not promise to pass the gates after it', ()
   const found = followersOf('restore', { phases, steps: { bind }, approvals: approved({ start: 'known' }) });
   expect(found).toEqual([expect.stringMatching(/^do bind.*ask/), 'do start']);
 });
+
+test('a step whose condition is false by now is not named', () => {
+  const phases = [phase('only', [step('a'), step('b', { when: 'false' }), step('c')])];
+  const approvals = approved({ a: 'known', b: 'known', c: 'known' });
+  const isLeftOut = ({ when }: Step): boolean => when === 'false';
+  expect(followersOf('a', { phases, steps: {}, approvals, isLeftOut })).toEqual(['do c']);
+});

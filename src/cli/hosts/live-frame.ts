@@ -141,9 +141,11 @@ function detailLines(step: LiveStep, look: FrameLook): string[] {
 /** Milliseconds. A step that waits for something says so every few seconds. */
 const QUIET = 30_000;
 
-function silenceOf({ heardAt, wait, checks, trouble }: LiveStep, now: number): string[] {
+function silenceOf({ heardAt, wait, trouble }: LiveStep, now: number): string[] {
   const quiet = now - (heardAt ?? now);
-  if (quiet < QUIET || wait || checks.size > 0 || trouble !== undefined) return [];
+  // these lines say themselves that a server does not answer
+  const isTold = trouble !== undefined || (wait !== undefined && wait.until === undefined);
+  if (quiet < QUIET || isTold) return [];
   return [`NO NEWS for ${formatDuration(wholeSeconds(quiet))}. If this step is not slow, check your network`];
 }
 

@@ -89,6 +89,13 @@ export function conditionOf(
   return { waitsFor: [], fails: `when needs true or false, and ${step.when} is ${JSON.stringify(found.value)}` };
 }
 
+/** Whether it is known by now that a step does not run. */
+export function isLeftOut(step: Step, env: Environment, expressions: Expressions): boolean {
+  if (step.forEach !== undefined) return false;
+  const condition = conditionOf({ id: step.id, step }, env, expressions);
+  return 'value' in condition && !condition.value;
+}
+
 /** The same with outputs and answers of the steps that have ended. */
 export function environmentIn({ steps, choices }: Pick<RunState, 'steps' | 'choices'>, base: Environment): Environment {
   const known: Record<string, { outputs?: Environment['steps'][string]['outputs']; answer?: string }> = {};

@@ -3,7 +3,7 @@ import { DrctlError } from '../../model/errors.ts';
 import { judge } from '../../model/answering.ts';
 import type { JournalEvent } from '../../model/journal.ts';
 import type { Answer, Question } from '../../model/question.ts';
-import type { Phase } from '../../model/runbook.ts';
+import type { Phase, Step } from '../../model/runbook.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Host, Reply } from '../../ports/host.ts';
 import type { Approvals } from './approvals.ts';
@@ -21,6 +21,7 @@ export interface Asking extends Surroundings {
   readonly approvals: Pick<Approvals, 'put' | 'accept' | 'ofAll'>;
   /** Of the runbook: what follows a yes is said with the question. */
   readonly phases: readonly Phase[];
+  readonly isLeftOut?: (step: Step) => boolean;
   readonly host: Host;
   readonly clock: Clock;
   readonly drain: Drain;

@@ -11,6 +11,8 @@ export interface Ahead {
   readonly phases: readonly Phase[];
   readonly steps: RunState['steps'];
   readonly approvals: Pick<Approvals, 'ofAll'>;
+  /** Whether its `when` is false by now. */
+  readonly isLeftOut?: (step: Step) => boolean;
 }
 
 /**
@@ -64,9 +66,9 @@ export function scaleText({ id }: Step, { approvals }: Pick<Ahead, 'approvals'>)
 function whatItDoes(
   step: Step,
   asked: string,
-  { phases, steps, approvals }: Ahead,
+  { phases, steps, approvals, isLeftOut }: Ahead,
 ): 'asks' | 'may ask' | 'works' | 'nothing' {
-  if (hasEnded(steps[step.id]) || step.when?.includes(`steps.${asked}.`)) return 'nothing';
+  if (hasEnded(steps[step.id]) || step.when?.includes(`steps.${asked}.`) || isLeftOut?.(step)) return 'nothing';
   const approved = approvals.ofAll(step.id);
   const changes = approved.flatMap(({ items }) => items).flatMap((item) => item.changes);
   const mayWrite = approved.some(({ envelope = [] }) => envelope.some(({ verbs }) => verbs.length > 0));

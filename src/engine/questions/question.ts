@@ -35,7 +35,7 @@ export interface Ask {
 }
 
 /** The id is stable, so that another terminal can name the question. */
-export function questionOf(ask: Ask, around: Surroundings & Pick<Ahead, 'phases' | 'approvals'>): Question {
+export function questionOf(ask: Ask, around: Surroundings & Omit<Ahead, 'steps'>): Question {
   const { kind, planned, text, typed, points } = ask;
   const step = ask.step ?? planned?.id;
   const subject = digestOf(ask.about);

@@ -24,7 +24,7 @@ import { ClusterLease } from '../cluster/cluster-lease.ts';
 import type { Checker, RunContext } from '../steps/run-context.ts';
 import type { Drain } from '../drain.ts';
 import { DueTasks } from '../questions/due-tasks.ts';
-import { environmentIn, environmentOf, type Expressions } from '../planning/environment.ts';
+import { environmentIn, environmentOf, type Expressions, isLeftOut } from '../planning/environment.ts';
 import { Holds } from '../steps/holds.ts';
 import { doneIn, justDoneIn, syncedIn } from '../steps/just-done.ts';
 import { savedIn } from '../steps/saved.ts';
@@ -98,6 +98,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
   const heldUp = new HeldUp(clock);
   const identity = new IdentityGuard(target, world, clock);
   const base = environmentOf(request.parameters, target, request.impactAt);
+  const environment = () => environmentIn(recorder.state, base);
   const context: RunContext = {
     runbook: request.runbook,
     target,
@@ -111,7 +112,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
       synced: () => syncedIn(recorder.state),
       saved: () => [...(request.savedEarlier ?? []), ...savedIn(recorder.state)],
     },
-    environment: () => environmentIn(recorder.state, base),
+    environment,
     executor: {
       recorder,
       kinds,
@@ -135,6 +136,7 @@ export function runContextOf(request: RunRequest, journal: Journal): RunContext 
     recorder,
     asker: new Asker({
       phases: request.runbook.phases,
+      isLeftOut: (step) => isLeftOut(step, environment(), request.expressions),
       recorder,
       approvals,
       host,

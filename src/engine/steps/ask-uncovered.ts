@@ -1,3 +1,4 @@
+import type { StepState } from '../../journal/fold.ts';
 import { deedsOf } from '../../changes/deeds.ts';
 import { otherWriterOf } from '../../inventory/writer.ts';
 import type { Change } from '../../model/change.ts';
@@ -40,7 +41,7 @@ export async function isCovered(planned: PlannedStep, loop: StepLoop): Promise<'
       ...(refusal && { after: refusal.seq }),
     },
     text: loop.regressed
-      ? regressedText(planned, context.recorder.state.steps[instance.id]?.regressed, back)
+      ? regressedText(planned, context.recorder.state.steps[instance.id], back)
       : refusal
         ? `${planned.title}? ${refusal.answer.by} said no to this before`
         : `${doubt}${movedText(planned, verdict, chosen, wasShown)}${back}`,
@@ -133,7 +134,8 @@ function wantsName(gate: Gate | undefined): gate is Gate {
   return gate?.at === 'before' && gate.confirm === 'type-target';
 }
 
-function regressedText(planned: PlannedStep, because: string | undefined, back: string): string {
+function regressedText(planned: PlannedStep, before: StepState | undefined, back: string): string {
+  const because = before?.regressed;
   const why =
     because === UNDONE
       ? 'and then undone by drctl undo'
@@ -141,6 +143,8 @@ function regressedText(planned: PlannedStep, because: string | undefined, back: 
   const changes = changesOf(planned);
   const [first] = changes;
   const where = first ? `${changes.length > 1 ? ', the first' : ''} of ${labelOf(first.object)}` : '';
+  if (before?.changes.length === 0 && back === '')
+    return `${planned.title}: this had nothing to do at its turn, and something has changed since: by a person, a program, an edit, or --choose. Do it now (${counted(changes.length, 'change')}${where})?`;
   return `${planned.title}: this was done, ${why}${because === UNDONE ? '' : back}. Do it again (${counted(changes.length, 'change')}${where})?`;
 }
 
