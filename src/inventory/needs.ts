@@ -25,7 +25,7 @@ const ROOT_CA = 'kube-root-ca.crt';
 
 /** The Secrets and ConfigMaps without which the pods of a workload do not start. Empty for an object without a pod template. */
 export function needsOf(workload: KubeObject, namespace: string): Need[] {
-  const pod = fieldOf(workload, 'spec', 'template', 'spec');
+  const pod = podSpecOf(workload);
   const containers = [...listAt(pod, 'initContainers'), ...listAt(pod, 'containers')];
   const places = [
     ...listAt(pod, 'volumes').flatMap((one) => [one, ...listAt(one, 'projected', 'sources')]),
@@ -43,9 +43,15 @@ export function needsOf(workload: KubeObject, namespace: string): Need[] {
   );
 }
 
+/** A suspended CronJob makes no pod. */
+function podSpecOf({ kind, spec }: KubeObject): unknown {
+  if (kind !== 'CronJob') return fieldOf(spec, 'template', 'spec');
+  return fieldOf(spec, 'suspend') === true ? undefined : fieldOf(spec, 'jobTemplate', 'spec', 'template', 'spec');
+}
+
 /** The API server refuses a pod whose ServiceAccount is missing. Kubernetes makes `default` itself. */
 export function accountOf(workload: KubeObject, namespace: string): Need[] {
-  const name = textAt(workload, 'spec', 'template', 'spec', 'serviceAccountName') || 'default';
+  const name = textAt(podSpecOf(workload), 'serviceAccountName') || 'default';
   const by = `${workload.kind} ${workload.metadata.name}`;
   return name === 'default' ? [] : [{ kind: 'ServiceAccount', namespace, name, by }];
 }

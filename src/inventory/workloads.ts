@@ -31,6 +31,7 @@ export interface SetOwner {
 /** A pod that holds claims, or will. */
 export interface PodFacts {
   readonly name: string;
+  readonly createdAt?: string;
   /** Succeeded or Failed: it writes no more, but a deleted claim still waits for it (fact 42). */
   readonly ended: boolean;
   /** It is being deleted. */
@@ -96,6 +97,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const [phase = '', node] = [textAt(pod, 'status', 'phase'), textAt(pod, 'spec', 'nodeName')];
   return {
     name,
+    ...definedOf({ createdAt: pod.metadata.creationTimestamp }),
     ended: ['Succeeded', 'Failed'].includes(phase),
     ...(pod.metadata.deletionTimestamp !== undefined && { leaving: true as const }),
     ...(phase === 'Pending' && definedOf({ waitsOn: node })),

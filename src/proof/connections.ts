@@ -21,6 +21,7 @@ export async function connectionFindings(running: Running, said: FromManifests, 
   const { namespace, workloads } = running;
   const services = said.services.filter((one) => (one.namespace ?? namespace) === namespace).map(({ name }) => name);
   const needs = [
+    ...said.laterNeedsIn(namespace),
     // a pod that does not start says itself what it lacks
     ...workloads.flatMap((one) => (one.ready > 0 ? one.needs : [])),
     ...services.map((name): Need => ({ kind: 'Service', namespace, name, by: 'a manifest' })),
@@ -42,8 +43,9 @@ function missingNeed({ kind, namespace, name, by }: Need): Finding {
 
 /** The least rights do not read Secrets. A ready pod shows that one was there when it started. */
 function unreadNeed({ kind, namespace, name, by }: Need): Finding {
-  return kind === 'Service'
-    ? { state: 'unseen', text: `You may not read Service ${namespace}/${name}` }
+  if (kind === 'Service') return { state: 'unseen', text: `You may not read Service ${namespace}/${name}` };
+  return by.startsWith('CronJob ')
+    ? { state: 'ok', text: `${by} needs ${kind} ${name}. You may not read it, so nobody has checked that it is there` }
     : { state: 'ok', text: `${by} has started with ${kind} ${name}, which you may not read` };
 }
 
@@ -113,12 +115,18 @@ function unusedClaims({ namespace, workloads, pods, claims }: Running, said: Fro
         `No pod of ${namespace} mounts a claim, and no manifest asks for that. The application may run without its data`,
       ),
     ];
-  const unused = claims.filter(
-    (claim) => !mounted.has(claim) && !said.claimNames.has(claim) && !workloads.some((one) => hasClaim(one, claim)),
+  const served = new Set(pods.flatMap((pod) => (pod.hasEnded || pod.owner?.startsWith('Job ') ? [] : pod.claims)));
+  const idle = claims.filter(
+    (claim) => !served.has(claim) && !workloads.some((one) => hasClaim(one, claim) || one.mounts.includes(claim)),
   );
+  const unused = idle.filter((claim) => !mounted.has(claim) && !said.claimNames.has(claim));
   return ours.flatMap((one) => {
-    const own = unused.length > 0 && one.ready > 0 ? pods.filter((pod) => isMadeBy(pod, one)) : undefined;
+    const own = idle.length > 0 && one.ready > 0 ? pods.filter((pod) => isMadeBy(pod, one)) : undefined;
     if (!own) return [];
+    // a backup job mounts the claim of the application, and also one for its copies
+    const ofJobs = idle.find((claim) => !unused.includes(claim) && own.some((pod) => isDataOf(claim, pod, one)));
+    if (ofJobs !== undefined)
+      return [doubt(`${one.label} has an emptyDir, and only jobs mount ${ofJobs}. It may run without its data`)];
     const hasScratch = own.some((pod) => pod.scratch.length > 0);
     const named = unused.find((name) => isNamedAfter(name, one));
     if (own.some((pod) => pod.claims.length > 0)) {
@@ -135,6 +143,15 @@ function unusedClaims({ namespace, workloads, pods, claims }: Running, said: Fro
     if (claim === undefined) return [];
     return [doubt(`${one.label} mounts no claim, and no pod mounts ${claim}. It may run without its data`)];
   });
+}
+
+/** What charts call the volume that has the data. */
+const DATA = /(?:^|-)(?:data|datadir|storage|persistence)$/;
+
+/** By names: an emptyDir of the pod stands where this claim should. */
+function isDataOf(claim: string, pod: Pod, workload: Workload): boolean {
+  const isOnly = pod.claims.length === 0 && isNamedAfter(claim, workload);
+  return pod.scratch.some((dir) => isInPlaceOf(dir, pod.name, claim) || (isOnly && DATA.test(dir)));
 }
 
 /** The claim is named after that pod, as a StatefulSet does it, or after that volume, as most charts do. */

@@ -11,27 +11,34 @@ import type { Meant } from './workloads.ts';
 
 type Place = Pick<Ground, 'namespace' | 'claims' | 'mounted'>;
 
-/** Claims have come back for more members than the set runs, and its manifest does not say how many it needs. It does not grow by itself. */
+/**
+ * The set runs fewer members than there are claims, and does not grow by itself. A scale-down leaves such claims too. So one counts only if a person has
+ * `chosen` its volume, or if the manifest does not say how many members there are, and the claim or all members were made again.
+ */
 export function idleSetFindings(
   set: Meant,
   { namespace, claims }: Place,
   pods: readonly PodFacts[],
   since: string | undefined,
+  chosen: readonly string[],
 ): Finding[] {
   if ((set.namespace ?? namespace) !== namespace) return [];
   const own = pods.filter(({ name }) => stemOf(name) === set.name);
   const stems = new Set(own.flatMap((pod) => pod.claims.filter((claim) => claim.endsWith(`-${pod.name}`))).map(stemOf));
   const last = Math.max(...own.map(({ name }) => ordinalOf(name)));
+  const areNew = own.every(({ createdAt }) => isMadeAfter(createdAt, since));
   const idle = claims
+    .filter(({ name, phase }) => phase === 'Bound' && stems.has(stemOf(name)) && ordinalOf(name) > last)
     .filter(
-      ({ name, phase, createdAt }) => phase === 'Bound' && stems.has(stemOf(name)) && isMadeAfter(createdAt, since),
+      ({ name, createdAt }) =>
+        chosen.includes(`${namespace}/${name}`) ||
+        (set.replicas === undefined && (areNew || isMadeAfter(createdAt, since))),
     )
-    .map(({ name }) => name)
-    .filter((name) => ordinalOf(name) > last);
+    .map(({ name }) => name);
   const [first, ...more] = idle;
   if (first === undefined) return [];
   const replicas = own.length + Math.max(...idle.map(ordinalOf)) - last;
-  const text = `StatefulSet ${namespace}/${set.name} has no pod for claim ${first}${more.length > 0 ? ` and ${more.length} more` : ''}, and its manifest has no replicas. It may lack that data. To start those members: kubectl -n ${namespace} scale statefulset ${set.name} --replicas ${replicas}`;
+  const text = `StatefulSet ${namespace}/${set.name} has no pod for claim ${first}${more.length > 0 ? ` and ${more.length} more` : ''}, and its manifest has ${set.replicas === undefined ? 'no replicas' : `replicas: ${set.replicas}`}. It may lack that data. To start those members: kubectl -n ${namespace} scale statefulset ${set.name} --replicas ${replicas}`;
   return [{ state: 'unseen', text, look: `kubectl get pvc,pods -n ${namespace}` }];
 }
 

@@ -266,7 +266,7 @@ async function claimsIn(
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
   const ofPods = recovered.onlyData ? [] : [...waiting, ...idleDatabaseFindings(said.operated, place, pods, from)];
-  const idle = said.unsized.flatMap((set) => idleSetFindings(set, place, pods, from));
+  const idle = said.unscaled.flatMap((set) => idleSetFindings(set, place, pods, from, chosen));
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];

@@ -5,6 +5,7 @@ import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/d
 import { usesIn } from '../inventory/dumped-uses.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
 import { readManifests } from '../inventory/manifests.ts';
+import { type Need, needsOf } from '../inventory/needs.ts';
 import { namesPrimary, operatorOf } from '../inventory/operators/index.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { withLastDumps } from '../inventory/several-dumps.ts';
@@ -32,8 +33,8 @@ export interface FromManifests {
   readonly operated: readonly KubeObject[];
   /** Whether a choice for `namespace/name` is about the primary of a database. A claim may have the same name. */
   readonly isOfPrimary: (key: string, choice: string) => boolean;
-  /** StatefulSets without `replicas` at which no autoscaler aims. They start with one member, however many they had. */
-  readonly unsized: readonly Meant[];
+  /** StatefulSets at which no autoscaler aims. One without `replicas` starts with one member, however many it had. */
+  readonly unscaled: readonly Meant[];
   readonly services: readonly Meant[];
   /** Those that no controller makes again. */
   readonly pods: readonly Meant[];
@@ -54,6 +55,8 @@ export interface FromManifests {
   readonly claimNames: ReadonlySet<string>;
   /** The generic ephemeral volumes of their workloads. A workload without a namespace is in the given one. */
   readonly scratchIn: (namespace: string) => Scratch[];
+  /** What their CronJobs need. No pod shows that it is missing. One without a namespace is in the given one. */
+  readonly laterNeedsIn: (namespace: string) => Need[];
   /** One for each path that cannot be read: what is missing then, nobody can tell. */
   readonly unread: readonly Finding[];
 }
@@ -73,6 +76,8 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
   const specs = JSON.stringify(objects.map((one) => one['spec']));
   const operated = objects.filter((one) => operatorOf(one));
   const isAutoscaled = autoscaledIn(objects);
+  const objectsIn = (namespace: string) =>
+    objects.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace);
   return {
     unread,
     meant: objects.filter(isWorkload).map(meantBy),
@@ -85,10 +90,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
         makesClaims: makesClaims(one),
       })),
     operated,
-    unsized: objects
-      .filter((one) => isWorkload(one) && one.kind === 'StatefulSet' && !isAutoscaled(one))
-      .map(meantBy)
-      .filter(({ replicas }) => replicas === undefined),
+    unscaled: objects.filter((one) => isWorkload(one) && one.kind === 'StatefulSet' && !isAutoscaled(one)).map(meantBy),
     isOfPrimary: (key, choice) => namesPrimary(key.slice(key.indexOf('/') + 1), choice, operated),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
     pods: objects.filter(({ kind, metadata }) => kind === 'Pod' && metadata.ownerReferences === undefined).map(meantBy),
@@ -105,8 +107,9 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     }),
     mountClaims: /"(?:claimName|volumeClaimTemplates)"/.test(specs),
     claimNames: new Set(claimNamesIn(objects)),
-    scratchIn: (namespace) =>
-      objects.filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace).flatMap(scratchOfWorkload),
+    scratchIn: (namespace) => objectsIn(namespace).flatMap(scratchOfWorkload),
+    laterNeedsIn: (namespace) =>
+      objectsIn(namespace).flatMap((one) => (one.kind === 'CronJob' ? needsOf(one, namespace) : [])),
   };
 }
 

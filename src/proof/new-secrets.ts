@@ -25,7 +25,7 @@ export async function newSecretFindings(
     ({ restoredBy, createdAt }) => restoredBy !== undefined && isMadeAfter(createdAt, since),
   );
   const used = users.flatMap((one) => {
-    const claim = restored.find(({ name }) => hasClaim(one, name));
+    const claim = restored.find(({ name }) => hasClaim(one, name) || one.mounts.includes(name));
     return claim ? one.needs.flatMap((need) => (need.kind === 'Secret' ? [[need.name, claim] as const] : [])) : [];
   });
   const found = await pLimit(8).map(new Map(used), async ([name, claim]): Promise<Finding[]> => {

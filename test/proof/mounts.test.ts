@@ -81,3 +81,29 @@ it('does not count a pod as ready while it is being deleted', async () => {
     expect.stringContaining('db-0: it is being deleted, and example.io/hold holds it'),
   ]);
 });
+
+const cronJob = (spec: JsonObject, suspend = false): KubeObject => ({
+  apiVersion: 'batch/v1',
+  kind: 'CronJob',
+  metadata: { name: 'backup', namespace: 'shop' },
+  spec: { suspend, jobTemplate: { spec: { template: { spec } } } },
+});
+
+it.each([
+  ['data', 'no pod', 1],
+  ['data', 'a pod that has ended', 1],
+  ['tmp', 'no pod', 0],
+])('an emptyDir called %s, while a backup job with %s has the claim', async (name, pods, doubts) => {
+  const app = named(podWith([{ name, emptyDir: {} }], { volumeMounts: [{ name }] }), 'web-0');
+  const ended = { ...named(podWith([data], {}), 'backup-1'), status: { phase: 'Succeeded' } };
+  const wrong = await wrongWith([web, cronJob({ volumes: [data] })], app, ...(pods === 'no pod' ? [] : [ended]));
+  expect(wrong.filter((one) => one.includes('only jobs mount data-db-0'))).toHaveLength(doubts);
+});
+
+it.each([
+  [false, [expect.stringContaining('Secret shop/bucket is not there, and CronJob backup names it')]],
+  [true, []],
+])('the missing Secret of a CronJob with suspend: %s', async (suspend, wrong) => {
+  const job = cronJob({ containers: [{ envFrom: [{ secretRef: { name: 'bucket' } }] }] }, suspend);
+  expect(await wrongWith([workload('StatefulSet', 1), job], readyPod('db-0'))).toEqual(wrong);
+});

@@ -29,3 +29,16 @@ it.each([
   const wrong = wrongIn(await look({ ...WELL, objects }));
   expect(wrong.filter((one) => one.includes('Secret shop/login'))).toHaveLength(doubts);
 });
+
+it('doubts the new Secret of a Deployment with a restored claim too', async () => {
+  const containers = [{ envFrom: [{ secretRef: { name: 'login' } }] }];
+  const template = { spec: { containers, volumes: [{ persistentVolumeClaim: { claimName: 'data-db-0' } }] } };
+  const secret = make('v1 Secret shop/login');
+  const objects = [
+    { ...claim, metadata: { ...claim.metadata, creationTimestamp: AFTER, ...restored } },
+    { ...secret, metadata: { ...secret.metadata, creationTimestamp: BETWEEN } },
+    { ...workload('Deployment', 1), spec: { replicas: 1, template } },
+    volume,
+  ];
+  expect(wrongIn(await look({ ...WELL, objects }))).toContainEqual(expect.stringContaining('Secret shop/login'));
+});
