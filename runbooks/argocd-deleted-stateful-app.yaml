@@ -115,7 +115,9 @@ phases:
         timeout: 10m
         with:
           namespace: '${{ params.namespace }}'
-          statefulSets: { etcd: { data: 3 }, kafka: { data: 3 }, storage: { data: 2 } }
+          manifests: '${{ params.manifests }}'
+          # Its claims come from the backup.
+          except: [zookeeper]
           newClaims: replace
           members: leave-stopped
         gate:
@@ -171,13 +173,12 @@ phases:
         uses: quorum/check
         timeout: 10m
         with:
-          {
-            namespace: '${{ params.namespace }}',
-            service: zookeeper,
-            statefulSet: zookeeper,
-            members: 3,
-            stage: volumes,
-          }
+          namespace: '${{ params.namespace }}'
+          service: zookeeper
+          statefulSet: zookeeper
+          members: 3
+          manifests: '${{ params.manifests }}'
+          stage: volumes
       - id: zookeeper-set
         title: Create ZooKeeper, if it is missing
         uses: kube/apply
@@ -206,7 +207,13 @@ phases:
         title: Check that each member of etcd has its own volume
         uses: quorum/check
         timeout: 10m
-        with: { namespace: '${{ params.namespace }}', service: etcd, statefulSet: etcd, members: 3, stage: volumes }
+        with:
+          namespace: '${{ params.namespace }}'
+          service: etcd
+          statefulSet: etcd
+          members: 3
+          manifests: '${{ params.manifests }}'
+          stage: volumes
       - id: etcd-set
         title: Create etcd, if it is missing
         uses: kube/apply
@@ -246,7 +253,13 @@ phases:
         title: Check that each broker has its own volume
         uses: quorum/check
         timeout: 10m
-        with: { namespace: '${{ params.namespace }}', service: kafka, statefulSet: kafka, members: 3, stage: volumes }
+        with:
+          namespace: '${{ params.namespace }}'
+          service: kafka
+          statefulSet: kafka
+          members: 3
+          manifests: '${{ params.manifests }}'
+          stage: volumes
       - id: kafka-set
         title: Create Kafka, if it is missing
         uses: kube/apply
@@ -331,9 +344,9 @@ phases:
         uses: kube/apply
         with: { path: '${{ params.manifests }}', mode: create, only: [StatefulSet/storage] }
       - id: storage-start
-        title: Start the members of storage
+        title: Start storage, and any other StatefulSet that was stopped
         uses: kube/start
-        with: { namespace: '${{ params.namespace }}', statefulSets: [storage] }
+        with: { namespace: '${{ params.namespace }}', statefulSets: [storage], manifests: '${{ params.manifests }}' }
         verify:
           - http: { url: '${{ params.storageUrl }}' }
             expect: self.status == 200 && self.json.indexed >= self.json.held

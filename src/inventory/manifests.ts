@@ -122,3 +122,16 @@ function isForKustomize(value: unknown, { path }: SourceFile): boolean {
   const isNamed = /^kustomization\.ya?ml$/.test(basename(path));
   return api === undefined ? isNamed : typeof api === 'string' && api.startsWith('kustomize.config.k8s.io/');
 }
+
+/** By name: the StatefulSets of a namespace in these manifests. One without a namespace counts as in it. */
+export async function setsOfManifests(
+  world: ReadWorld,
+  path: string,
+  namespace: string,
+  baseDir: string,
+): Promise<Map<string, KubeObject>> {
+  const sets = (await readManifests(world, path, baseDir))
+    .map(({ object }) => object)
+    .filter(({ kind, metadata }) => kind === 'StatefulSet' && (metadata.namespace ?? namespace) === namespace);
+  return new Map(sets.map((one) => [one.metadata.name, one]));
+}

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { claimFactsOf, type ClaimFacts } from '../../inventory/claim.ts';
 import { numberAt } from '../../inventory/fields.ts';
+import { setsOfManifests } from '../../inventory/manifests.ts';
 import type { Pausable } from '../../inventory/operators/pausable.ts';
 import { belongsTo, setFactsOf, type SetFacts } from '../../inventory/workloads.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
@@ -19,9 +20,14 @@ const input = z
     namespace: z.string().min(1).describe('Where they live'),
     statefulSets: names.default([]).describe('StatefulSets that drctl may have stopped, by name'),
     deployments: names.default([]).describe('Deployments that kube/stop may have stopped, by name'),
+    manifests: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('A file or directory: also its StatefulSets in this namespace, if drctl has stopped them'),
   })
-  .refine(({ statefulSets, deployments }) => statefulSets.length + deployments.length > 0, {
-    message: 'say which: give statefulSets, deployments or both',
+  .refine(({ statefulSets, deployments, manifests }) => statefulSets.length + deployments.length > 0 || manifests, {
+    message: 'say which: give statefulSets, deployments or manifests',
   });
 
 type Input = z.infer<typeof input>;
@@ -46,24 +52,40 @@ export const kubeStart = defineAction<ReadWorld, Input, Seen>({
     'Start the StatefulSets and Deployments that were stopped, with as many members as were noted, when all their claims are Bound',
   kind: 'converge',
   input,
-  touches: ({ namespace, statefulSets, deployments }) =>
-    onEitherCluster({
+  touches({ namespace, statefulSets, deployments, manifests }) {
+    const hasSets = statefulSets.length > 0 || manifests !== undefined;
+    return onEitherCluster({
       verbs: ['patch'],
-      kinds: [...(statefulSets.length > 0 ? ['StatefulSet'] : []), ...(deployments.length > 0 ? ['Deployment'] : [])],
+      kinds: [...(hasSets ? ['StatefulSet'] : []), ...(deployments.length > 0 ? ['Deployment'] : [])],
       namespaces: [namespace],
-      atMost: new Set(statefulSets).size + new Set(deployments).size,
+      ...(manifests === undefined && { atMost: new Set(statefulSets).size + new Set(deployments).size }),
       worst: 'disruptive',
-    }).concat(statefulSets.length > 0 ? ownerScopes(namespace) : []),
+    }).concat(hasSets ? ownerScopes(namespace) : []);
+  },
+  manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan,
   againstUndo,
 });
 
-async function observe(given: Input, world: ReadWorld, { endpoint }: Situation): Promise<Seen> {
+/** Names of the StatefulSets of the manifests that drctl has stopped. */
+async function stoppedAmong(
+  { namespace, manifests }: Input,
+  world: ReadWorld,
+  situation: Situation,
+): Promise<string[]> {
+  if (manifests === undefined) return [];
+  const meant = await setsOfManifests(world, manifests, namespace, situation.baseDir);
+  const live = await world.kube(situation.endpoint).facts('apps/v1', 'StatefulSet', { namespace }, setFactsOf);
+  return live.flatMap(({ name, annotations }) => (meant.has(name) && REPLICAS_NOTE in annotations ? name : []));
+}
+
+async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
   const { namespace } = given;
-  const kube = world.kube(endpoint);
+  const kube = world.kube(situation.endpoint);
+  const statefulSets = [...given.statefulSets, ...(await stoppedAmong(given, world, situation))];
   const wanted: readonly (readonly [Kind, string])[] = [
-    ...[...new Set(given.statefulSets)].map((name) => ['StatefulSet', name] as const),
+    ...[...new Set(statefulSets)].map((name) => ['StatefulSet', name] as const),
     ...[...new Set(given.deployments)].map((name) => ['Deployment', name] as const),
   ];
   const [claims, ...sets] = await Promise.all([
@@ -114,7 +136,10 @@ function plan({ namespace }: Input, { sets, claims, owners }: Seen, { endpoint }
     }),
   );
   if (items.length === 0)
-    return { effect: 'satisfied', because: `none of ${sets.map(({ name }) => name).join(', ')} is stopped by drctl` };
+    return {
+      effect: 'satisfied',
+      because: `none of ${sets.map(({ name }) => name).join(', ') || 'the StatefulSets of the manifests'} is stopped by drctl`,
+    };
   return {
     effect: 'changes',
     items,

@@ -13,6 +13,7 @@ import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { mindOf } from '../minds.ts';
 import { SAY_IMPACT } from '../next.ts';
 import { renamedSetLines } from './earlier-names.ts';
+import { lateStartText, START_EARLIER } from './late-start.ts';
 import { unblockLines } from './unblock.ts';
 
 /**
@@ -147,6 +148,7 @@ export function blocked(
   const renewed = contested.flatMap(({ claim, live, setAside }) => (live && setAside[0] ? claim.name : []));
   const leaving = contested.filter(({ problems: [one] }) => one?.code === 'terminating' && !one.next).slice(0, AT_ONCE);
   const crossed = crossedAmong(contested).slice(0, AT_ONCE);
+  const late = lateStartText(contested, situation);
   return {
     effect: 'blocked',
     guards,
@@ -157,8 +159,10 @@ export function blocked(
       onNewVolumesText(all),
       goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? []), ...(cloud?.noted ?? [])]),
       stubborn && `The claims may not come back without your help: ${stubborn.text}`,
+      late && `${late}. If the incident began before that, give an earlier --incident-start`,
     ),
     next: [
+      ...(late ? [`${late}. ${START_EARLIER}`] : []),
       ...databases.flatMap((one) => madeEarlyText(one, renewed) ?? []),
       ...renamedSetLines(contested),
       ...nextLines(

@@ -32,8 +32,13 @@ export function chooseLines({ claim, candidates, setAside }: Match): readonly st
     lines.push(
       `if ${dump.name} of the manifests (${dump.address}) is right: --choose ${claim.namespace}/${claim.name}=${dump.name}`,
     );
-  return lines.length === 0 ? ['see what each disk is: drctl volumes'] : lines;
+  if (lines.length > 0) return lines;
+  return ['see what each disk is: drctl volumes', ...(claim.chosen === undefined ? [] : [AFTER_ACCEPT])];
 }
+
+/** A step that a person has accepted as it is, or skipped, is not looked at again. */
+const AFTER_ACCEPT =
+  'if the choice is right, and you have skipped or accepted the step that makes its PersistentVolume, end this run. Then start a new one with the same --choose: drctl abort RUN --because REASON';
 
 /** `--choose` with the snapshot would take this very disk: it counts as the one that was made from it. */
 function ownCopyLine({ zone, snapshotId = '' }: CloudVolume): string {

@@ -7,6 +7,10 @@ export const rebindInput = z
     choose: wantedInput.shape.choose.describe(
       'Where two volumes answer to one claim: the claim and the one that is right (EC2 id or PV name). Where nobody can tell which member of a database was its primary: the database and that member',
     ),
+    except: z
+      .array(z.string().min(1))
+      .optional()
+      .describe('StatefulSets of the manifests whose claims another step brings back: [zookeeper]'),
     from: z
       .record(z.string(), z.string().regex(/^(?:[^/]+\/)?[^/]+$/))
       .optional()

@@ -66,5 +66,6 @@ export function stillRunningText(pods: readonly PodFacts[]): string | undefined 
   );
   if (!first) return undefined;
   const which = `pod ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`}`;
-  return `This does not stop ${which}: users may write to the old volumes as soon as these are back`;
+  // a plan says this before earlier steps have stopped any of them
+  return `Users may write to the old volumes as soon as these are back, through pods that still run then. Running now: ${which}`;
 }

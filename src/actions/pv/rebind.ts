@@ -50,7 +50,14 @@ import {
 import { type AgeVerdict, mixedAges } from './mixed-ages.ts';
 import { withOldMembers } from './renamed-members.ts';
 import { refusedDeletions } from './refused-deletions.ts';
-import { givenUpText, unheardChoices, unlabelledText, unnamedText, wrongChoice } from './unnamed-claims.ts';
+import {
+  givenUpText,
+  unfollowedText,
+  unheardChoices,
+  unlabelledText,
+  unnamedText,
+  wrongChoice,
+} from './unnamed-claims.ts';
 import { blocked, blockedByGivenUp, guardsOf } from './blocked-claims.ts';
 import { dumpedMembers } from './dumped-members.ts';
 import { earlierDataOf, withEarlierData } from './earlier-names.ts';
@@ -60,7 +67,7 @@ import { type RebindInput as Input, rebindInput as input } from './rebind-input.
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
 import { boundText, stillRunningText, whyRebind, youngText } from './rebind-texts.ts';
 import { unplacedText } from './unplaced-pods.ts';
-import { isWhole, wantedClaims } from './wanted-claims.ts';
+import { isWhole, leftToOthers, wantedClaims } from './wanted-claims.ts';
 import { withoutClaims } from './without-claims.ts';
 
 interface Seen {
@@ -276,7 +283,9 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   const without = new Set(all.flatMap(({ claim, own }) => (own ? [] : claim.name)));
   const left = seen.all.flatMap(({ name }) => (without.has(name) ? [] : name));
   const items = itemsOf(matches, { ...seen, order: left }, situation, given.members);
-  const unnamed = isWhole(given) ? unnamedText(given.namespace, seen, situation) : undefined;
+  const unnamed = isWhole(given)
+    ? unnamedText(given.namespace, seen, situation, leftToOthers(given, seen.manifests))
+    : undefined;
   const emptyIn = (one: KubeObject) => emptyMembersText(one, left, seen.manifests) ?? [];
   const lost = [
     givenUpText(all).lost ?? [],
@@ -286,6 +295,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     seen.databases.filter((one) => !operatorOf(one)?.turnOf).flatMap(emptyIn),
   ].flat();
   const gone = lost.length > 0 && { lost: lost.join('. ') };
+  const news = unfollowedText(given.namespace, seen, situation);
   if (matches.length === 0)
     return { effect: 'satisfied', because: `a person has given up ${counted(all.length, 'claim')}`, ...gone };
   if (items.length === 0)
@@ -296,6 +306,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
         seen.all.map(({ name }) => name),
       )}`,
       ...mindOf(pinnedText(matches), unnamed, untriedText(seen.databases)),
+      ...(news.length > 0 && { news }),
       ...gone,
     };
   const renewed = matches.flatMap((match) => (match.newer ? match.claim.name : []));

@@ -5,7 +5,7 @@ import type { Match } from '../../inventory/match.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
-import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
+import { ec2VolumeIdOf, namesOfVolume } from '../../inventory/volume-handle.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
@@ -44,6 +44,18 @@ export function unheardChoices(namespace: string, { all, databases, survey }: Na
     ...survey.volumes.flatMap(({ claim }) => (claim ? claim.name : [])),
   ]);
   return Object.keys(choicesIn(namespace, choices)).filter((name) => !known.has(name));
+}
+
+/** A choice for a claim that has a volume, and that this step does not have. Only another step could follow it. */
+export function unfollowedText(namespace: string, { all, databases, survey }: Named, { choices }: Situation): string[] {
+  const known = new Set([...all, ...databases.map(({ metadata }) => metadata)].map(({ name }) => name));
+  const waiting = survey.volumes.filter(({ phase }) => phase !== 'Bound');
+  return Object.entries(choicesIn(namespace, choices))
+    .filter(([name, chosen]) => !known.has(name) && waiting.some((pv) => namesOfVolume(pv).includes(chosen)))
+    .map(
+      ([name]) =>
+        `This step does not follow --choose ${namespace}/${name}: that is none of its claims. If no other step has it, abort this run, and run namespace-deleted with that choice`,
+    );
 }
 
 /** The stop for those choices. */
@@ -137,6 +149,7 @@ export function unnamedText(
   namespace: string,
   { all, survey }: Pick<Named, 'all' | 'survey'>,
   { impactAt }: Situation,
+  isLeft: (claim: string) => boolean,
 ): string | undefined {
   if (impactAt === undefined) return undefined;
   const known = new Set([...all, ...survey.claims].map(({ name }) => name));
@@ -149,7 +162,7 @@ export function unnamedText(
     const isGone = id !== undefined && disks?.has(id) === false;
     const waits =
       !isGone && phase === 'Released' && isReleasedSince(pv, { since: impactAt, now: Date.parse(impactAt) });
-    return waits && claim?.namespace === namespace && !known.has(claim.name)
+    return waits && claim?.namespace === namespace && !known.has(claim.name) && !isLeft(claim.name)
       ? [{ name, claim: `${namespace}/${claim.name}` }]
       : [];
   });

@@ -8,7 +8,7 @@ import { choicesIn } from '../../inventory/choices.ts';
 import { readManifests } from '../../inventory/manifests.ts';
 import { withSaved } from '../../inventory/saved-volumes.ts';
 import { agreedIn } from '../../inventory/several-dumps.ts';
-import { claimNamesIn } from '../../inventory/workloads.ts';
+import { claimNamesIn, setFactsOf } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { expectedClaimsOf, scaledByOthersIn } from './expected-claims.ts';
@@ -37,7 +37,8 @@ export const wantedInput = z.strictObject({
     .describe('Where two volumes answer to one claim: the claim and the one that is right (EC2 id or PV name)'),
 });
 
-export type Wanted = z.infer<typeof wantedInput>;
+/** `except`: StatefulSets of the manifests whose claims are left out. */
+export type Wanted = z.infer<typeof wantedInput> & { readonly except?: readonly string[] | undefined };
 
 export const SAYS_WHICH = { message: 'say which claims: give claims, statefulSets or manifests' };
 
@@ -78,12 +79,28 @@ export async function wantedClaims(
     situation.impactAt,
   );
   const sources = { ...sourcesOf(given, situation, databases), awaited, further, uses };
-  const claims = expectedClaimsOf({ ...sources, claims: named }, objects);
-  const beside = await chosenBeside({ claims, objects, databases }, given, world, situation);
+  const isLeft = leftToOthers(given, objects);
+  const claims = expectedClaimsOf({ ...sources, claims: named }, objects).filter(({ name }) => !isLeft(name));
+  const chosen = await chosenBeside({ claims, objects, databases }, given, world, situation);
+  const beside = chosen.filter((name) => !isLeft(name));
   if (beside.length === 0) return { claims, objects, databases };
   const all = expectedClaimsOf({ ...sources, claims: [...named, ...beside] }, objects);
   const known = new Set(claims.map(({ name }) => name));
-  return { claims: [...claims, ...all.filter(({ name }) => !known.has(name))], objects, databases };
+  return { claims: [...claims, ...all.filter(({ name }) => !known.has(name) && !isLeft(name))], objects, databases };
+}
+
+/** Tells the claims of the StatefulSets that the step leaves out, whatever their ordinals. */
+export function leftToOthers(
+  { namespace, except = [] }: Wanted,
+  manifests: readonly KubeObject[],
+): (claim: string) => boolean {
+  const stemOf = (claim: string): string => claim.replace(/-\d+$/, '-');
+  const stems = manifests
+    .filter(({ kind, metadata }) => kind === 'StatefulSet' && except.includes(metadata.name))
+    .filter(({ metadata }) => (metadata.namespace ?? namespace) === namespace)
+    .map(setFactsOf)
+    .flatMap(({ name, templates }) => templates.map((template) => `${template}-${name}-`));
+  return (claim) => stems.includes(stemOf(claim));
 }
 
 /** A program may make claims that no manifest has, one for each user for example: a person brings one back by choosing its volume. */

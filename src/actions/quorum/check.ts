@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { emptyCopies } from '../../inventory/copies.ts';
 import { numberAt } from '../../inventory/fields.ts';
+import { setsOfManifests } from '../../inventory/manifests.ts';
 import { survey } from '../../inventory/survey.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
@@ -22,6 +23,11 @@ const input = z
     service: z.enum(SERVICES).describe('How its members are asked'),
     statefulSet: z.string().min(1).describe('The StatefulSet that its members belong to'),
     members: z.int().min(1).max(1_000).describe('How many members it has: all of them, not those that run'),
+    manifests: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('A file or directory: while the StatefulSet is not there, its manifest may not have more members'),
     template: z.string().min(1).default('data').describe('The volumeClaimTemplate of the volume with its data'),
     stage: z
       .enum(['volumes', 'ready'])
@@ -46,7 +52,7 @@ type Input = z.infer<typeof input>;
 
 type OfMembers = { readonly facts: Facts } | { readonly states: readonly MemberState[] };
 
-/** `size`: how many members the StatefulSet has, or gets when drctl starts it; 0 where it is not there. `isOff`: it has no replica, and no operator will give it one. */
+/** `size`: how many members the StatefulSet has, or gets when drctl starts or makes it; 0 where nothing tells. `isOff`: it has no replica, and no operator will give it one. */
 type Seen = OfMembers & { readonly size: number; readonly isOff: boolean };
 
 /**
@@ -72,6 +78,7 @@ export const quorumCheck = defineAction<ReadWorld, Input, Seen>({
     ),
     ...proxyScopesOf(ofMember(url, SAMPLE)),
   ],
+  manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan,
 });
@@ -81,9 +88,18 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
   const set = await world.kube(situation.endpoint).get({ apiVersion: 'apps/v1', kind: 'StatefulSet', namespace, name });
   const size = set
     ? Math.max(numberAt(set, 'spec', 'replicas') ?? 1, Number(set.metadata.annotations?.[REPLICAS_NOTE]) || 0)
-    : 0;
+    : await sizeInManifests(given, world, situation);
   const isOff = set !== undefined && numberAt(set, 'spec', 'replicas') === 0 && !set.metadata.ownerReferences?.length;
   return { size, isOff, ...(await observeMembers(given, world, situation)) };
+}
+
+async function sizeInManifests(
+  { manifests, namespace, statefulSet }: Input,
+  world: ReadWorld,
+  { baseDir }: Situation,
+): Promise<number> {
+  const sets = manifests === undefined ? undefined : await setsOfManifests(world, manifests, namespace, baseDir);
+  return numberAt(sets?.get(statefulSet), 'spec', 'replicas') ?? 0;
 }
 
 async function observeMembers(
