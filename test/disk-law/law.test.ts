@@ -180,3 +180,18 @@ it('the last look doubts a claim on its first disk, whose PersistentVolume a col
   const outcome = await tell({ ...story('disk', MORE, AGAIN, moved), isLost: false, after });
   expect(outcome.log.join()).toContain('also had the newer volume');
 });
+
+it('a copy of staging does not hide the old volume of a claim, whose disk has the tags of an earlier name', async () => {
+  const kept = { remains: 'object and disk' } as const;
+  const events = [
+    event('claim gets the disk of an earlier name', { remains: 'nothing' }),
+    event('staging gets a copy', { ...kept, hours: 720 }),
+    event('claim gets the disk of an earlier name', kept),
+    event('one more dump has the volumes'),
+    event('claim goes back to an earlier volume, and both are dumped', { remains: 'nothing' }),
+  ];
+  const after = ['claim is made and deleted again'] as const;
+  const outcome = await tell({ ...story('object and disk', ...events), isLost: false, after });
+  expect(outcome.log.join()).not.toContain('--lost-cluster staging');
+  expect(outcome.end).toBe('stopped rightly');
+});

@@ -6,6 +6,7 @@ import { missingMembersOf } from '../../inventory/operators/members.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { claimIn } from '../../inventory/strays.ts';
 import type { Survey } from '../../inventory/survey.ts';
+import { ec2VolumeIdOf } from '../../inventory/volume-handle.ts';
 import { isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { counted } from '../../model/counted.ts';
 import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
@@ -185,14 +186,22 @@ function isOfGivenUp(disk: CloudVolume, situation: Situation): boolean {
  * A deployer may have started a claim on an empty disk before anybody has named the lost cluster. That disk must not hide the old one. The incident
  * start is often the time at which somebody noticed, so the hour before it counts too. A disk that a machine holds is most likely of a living cluster.
  */
-function askAboutOldDisk({ survey: { cloud }, expected, copied }: Known, situation: Situation): Planned | undefined {
+function askAboutOldDisk(
+  { survey: { cloud, volumes }, expected, copied }: Known,
+  situation: Situation,
+): Planned | undefined {
   const { cluster, impactAt = '' } = situation;
   if (cluster?.lost !== undefined || !cloud?.elsewhere) return undefined;
   const byClaim = (disks: readonly CloudVolume[]) => Map.groupBy(disks, (disk) => claimIn(disk)?.name);
   const [own, theirs] = [byClaim(cloud.volumes), byClaim(cloud.elsewhere)];
   const beganEmpty = ({ snapshotId, createTime }: CloudVolume): boolean =>
     snapshotId === undefined && Date.parse(createTime) + HOUR > Date.parse(impactAt);
-  for (const claim of expected) {
+  // the old disk of a claim may have the tags of an earlier name, and then only its PersistentVolume leads to it
+  const older = new Set<string | undefined>(cloud.volumes.flatMap((disk) => (beganEmpty(disk) ? [] : disk.id)));
+  const withOld = new Set(
+    volumes.flatMap(({ claim, handle }) => (older.has(ec2VolumeIdOf(handle)) ? claim?.name : [])),
+  );
+  for (const claim of expected.filter(({ name }) => !withOld.has(name))) {
     const { namespace, name, chosen } = claim;
     const [first, ...more] = own.get(name) ?? [];
     if (!first || ![first, ...more].every(beganEmpty) || chosen !== undefined || copied.includes(name)) continue;
