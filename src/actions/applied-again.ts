@@ -19,7 +19,7 @@ export function appliedAgain(objects: readonly Applied[]): string | undefined {
   const [first] = found;
   if (!first) return undefined;
   const more = found.length === 1 ? '' : ` and ${found.length - 1} more`;
-  return `${first.name}${more} came from "kubectl apply": if a pipeline does that again, what is stopped there can go on. That pipeline must not run until the protection has ended`;
+  return `${first.name}${more} came from "kubectl apply": if a pipeline does that again, what is stopped there can go on. That pipeline must not run while the protection lasts`;
 }
 
 /** `ArgoCD argocd`: the resource of the operator that writes this object. */
@@ -35,6 +35,6 @@ export function operatedAgain(
   const first = objects.find(({ operator }) => operator !== undefined);
   return (
     first &&
-    `${first.kind} ${first.name} belongs to ${first.operator ?? ''}, whose operator can switch it on again. That operator must not run until the protection has ended`
+    `${first.kind} ${first.name} belongs to ${first.operator ?? ''}, whose operator can switch it on again. That operator must not run while the protection lasts`
   );
 }

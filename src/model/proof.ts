@@ -18,6 +18,8 @@ export interface Finding {
   /** `unseen`: it could not be looked at, so nobody knows. */
   readonly state: 'ok' | 'bad' | 'unseen';
   readonly text: string;
+  /** It is `ok` for the recovery, and a person has something to do about it. */
+  readonly isWarning?: true;
   /** It may still come by itself, like a pod that starts. */
   readonly mayCome?: true;
   /** Data that is not on the disks which drctl has made. The step that made them mostly says so too. */

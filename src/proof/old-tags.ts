@@ -13,6 +13,6 @@ export function oldTagFindings(namespace: string, disks: readonly CloudVolume[],
   if (old.length === 0) return [];
   const names = lost.filter((name) => old.some(({ clusters }) => clusters.includes(name))).join(' and ');
   const ids = old.slice(0, SHOWN).map(({ id }) => id);
-  const text = `The tags of ${counted(old.length, 'disk')} of ${namespace} still name cluster ${names}. A tool that deletes that cluster, such as kops or openshift-install, may DELETE such disks. Change those tags first. See ${old.length > SHOWN ? `the first ${SHOWN}` : 'them'}: aws ec2 describe-volumes --volume-ids ${ids.join(' ')}`;
-  return [{ state: 'ok', text }];
+  const text = `The tags of ${counted(old.length, 'disk')} of ${namespace} still name cluster ${names}. A tool that deletes that cluster, such as kops or openshift-install, may DELETE such disks. Remove those tags first. See ${old.length > SHOWN ? `the first ${SHOWN}` : 'them'}: aws ec2 describe-volumes --volume-ids ${ids.join(' ')}`;
+  return [{ state: 'ok', isWarning: true, text }];
 }

@@ -75,8 +75,8 @@ function head(report: Report): string[] {
 
 function proof({ proof: findings }: Report): string[] {
   if (findings.length === 0) return [];
-  const rows = findings.map(({ state, text: said, look }) => [
-    STATES[state],
+  const rows = findings.map(({ state, isWarning, text: said, look }) => [
+    isWarning ? 'warning' : STATES[state],
     said,
     look === undefined ? '' : code(look),
   ]);

@@ -47,7 +47,11 @@ function parts({ spent }: Report): string {
 
 function proof(report: Report): string[] {
   if (report.proof.length === 0) return [];
-  const rows = report.proof.map(({ state, text, look }) => [state, text, look === undefined ? '' : code(look)]);
+  const rows = report.proof.map(({ state, isWarning, text, look }) => [
+    isWarning ? 'warning' : state,
+    text,
+    look === undefined ? '' : code(look),
+  ]);
   return section('Proof', ['', 'What the last look found', 'To look again'], rows, '');
 }
 

@@ -15,7 +15,7 @@ it('names what a pipeline would switch on again, and not what Argo CD has applie
     { name: 'Application c', annotations: {} },
   ];
   expect(appliedAgain(objects)).toBe(
-    'Application a came from "kubectl apply": if a pipeline does that again, what is stopped there can go on. That pipeline must not run until the protection has ended',
+    'Application a came from "kubectl apply": if a pipeline does that again, what is stopped there can go on. That pipeline must not run while the protection lasts',
   );
   expect(appliedAgain(objects.slice(1))).toBeUndefined();
 });

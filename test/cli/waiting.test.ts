@@ -31,3 +31,11 @@ it.each([
   const lines = questionPage(QUESTION, { ...look, rows, waiting });
   expect(lines.slice(lines.findIndex((line) => line.startsWith('WAITING')))).toEqual(expected);
 });
+
+it('a stop with more advice than fits on the screen ends with its reason', () => {
+  const advice = Array.from({ length: 30 }, (_, at) => `Next: try ${at}`);
+  const text = ['Rebind is blocked: no volume names claim shop/a', ...advice].join('\n');
+  const lines = questionPage({ ...QUESTION, kind: 'trouble', text }, look);
+  expect(lines).toContain('Next: try 0');
+  expect(lines.slice(-2).join(' ')).toContain('no volume names claim shop/a. Scroll up');
+});

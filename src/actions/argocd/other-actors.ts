@@ -11,7 +11,7 @@ export function otherActors(applications: readonly ApplicationFacts[], now: numb
   const applied = applications.flatMap(({ name, appliedBy, frozen }) =>
     appliedBy === undefined || frozen === undefined
       ? []
-      : `${appliedBy} has applied Application ${name}, and can switch its sync on again. That program must not run until the protection has ended`,
+      : `${appliedBy} has applied Application ${name}, and can switch its sync on again. That program must not run while the protection lasts`,
   );
   // one without auto-sync is always deployed by somebody
   const synced = applications.flatMap(({ name, askedSync, frozen }) => {
@@ -19,7 +19,7 @@ export function otherActors(applications: readonly ApplicationFacts[], now: numb
     const { by, at } = askedSync;
     return by === SET_CONTROLLER || now - Date.parse(at) > A_MONTH
       ? []
-      : `${by} synced Application ${name} at ${at}. A freeze does not stop such a sync. That person or pipeline must not sync until the protection has ended`;
+      : `${by} synced Application ${name} at ${at}. A freeze does not stop such a sync. That person or pipeline must not sync while the protection lasts`;
   });
   return [applied, synced].flatMap(([first, ...more]) =>
     first === undefined ? [] : `${first}${more.length === 0 ? '' : ` (and ${more.length} more like it)`}`,

@@ -90,6 +90,7 @@ export function withoutDisks(
               `disks of ${namespace} have tags of cluster ${others.join(' or ')}. Only if this cluster takes the place of that one: --lost-cluster NAME`,
             ]),
         SEE_DISKS,
+        'see all snapshots, also those without tags: aws ec2 describe-snapshots --owner-ids self',
         `if you know a disk or a snapshot of a claim: --choose ${namespace}/CLAIM=ID`,
         'if no disk of this run is in AWS, namespace-deleted and cluster-lost need a new run with --param ebs=false',
         'if the disks of this namespace are gone or are not in AWS, leave this step out. It then does nothing for a disk that you find later: --skip STEP --because "…"',

@@ -32,7 +32,7 @@ const REPEATED = 4;
 /** A question on one screen: what is asked, what to compare, and what each answer does. */
 export function questionPage(question: Question, look: QuestionLook): string[] {
   const { width, rows } = look;
-  const { card } = question;
+  const { card, kind } = question;
   const asked = wrapped(sentence(question.text), width).map(paintOf(look.colour).bold);
   const head = headline(headOf(question, look), `${look.label}  ${minuteText(look.now, look.now)}`, look);
   const above = [...head, ...asked];
@@ -46,6 +46,10 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
   const ways = waitingWays(look).map((texts) => section('WAITING', texts, width));
   const answers = [...own, ...(ways.find(fits) ?? (whole.length > 0 ? [] : (ways.at(-1) ?? [])))];
   const room = rows - above.length - answers.length - BELOW;
+  const [reason = '', ...advice] = question.text.split('\n');
+  // so much advice would push its reason off the screen
+  if (kind === 'trouble' && advice.length > 0 && asked.length + BELOW > rows)
+    return [...above, ...answers, ...wrapped(`${sentence(reason)} Scroll up: the best advice comes first.`, width)];
   // nothing of what a yes does may be cut, and on a full screen only the end is seen
   if (room < -1) return [...(asked.length > REPEATED ? head : above), ...answers, ...asked];
   // the title and the head of a table say nothing without a row: then it is left to `?`

@@ -15,7 +15,7 @@ const pod = (kind: string, phase = 'Running') =>
   podObject({ name: 'web-x2x8p', claim: 'other', phase, owner: { kind, name: 'web' } });
 
 it.each(['ReplicaSet', 'Job', 'DaemonSet'])('pv/rebind warns of a pod of a %s that runs already', async (kind) => {
-  expect(await planBeside(pod(kind))).toHaveProperty('mind', expect.stringContaining('does not stop pod web-x2x8p:'));
+  expect(await planBeside(pod(kind))).toHaveProperty('mind', expect.stringContaining('Running now: pod web-x2x8p'));
 });
 
 it('pv/rebind does not warn of a pod that has ended, or of one of a StatefulSet', async () => {
