@@ -16,6 +16,7 @@ import { applyInput, type ApplyInput } from './apply-input.ts';
 import { observeApply, type ApplySeen, type Wanted } from './apply-observe.ts';
 import { blocked, createLine, IMMUTABLE, isFixedInClass, isOfOthers, misfits, refusals } from './apply-refusals.ts';
 import { besides, holds, partOf, sameForServer } from './compare.ts';
+import { forgottenText } from './empty-claims.ts';
 import { placeholderText } from './placeholders.ts';
 import { keptText } from './kept-claims.ts';
 import { tierOf } from './order.ts';
@@ -87,6 +88,7 @@ function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
   ];
   const unfilled = placeholderText(open);
   const homeless = seen.homeless ?? otherHomeless(seen, situation);
+  const forgotten = forgottenText(seen.wouldBeEmpty, situation);
   if (refused.length > 0)
     return {
       ...blocked(refused),
@@ -96,6 +98,7 @@ function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
         lasting: true as const,
       }),
       ...(unfilled !== undefined && { mind: unfilled }),
+      ...(forgotten !== undefined && { mind: forgotten }),
       ...(never && { mind: `The run may stop at a manifest: ${never}` }),
       ...(homeless !== undefined && {
         mind: `Namespace ${homeless} does not exist, and no manifest of ${given.path} makes it. Add one, or create it first: ${createLine(homeless)}`,

@@ -91,6 +91,15 @@ export function emptyGuard({ claim, volume, isNew, isOutside, isSpare }: EmptyCl
   return isSpare ? { ...guard, name: 'member', means: 'If the database is to start without that member' } : undefined;
 }
 
+/** A warning for the plan. Earlier steps bring back only the claims of the namespaces that they name. */
+export function forgottenText(claims: readonly EmptyClaim[], { named = [] }: Situation): string | undefined {
+  const others = new Set(
+    claims.map(({ claim }) => claim.slice(0, claim.indexOf('/'))).filter((one) => !named.includes(one)),
+  );
+  if (named.length === 0 || others.size === 0) return undefined;
+  return `The run will stop: the manifests also have workloads of ${[...others].toSorted().join(', ')}, whose old data no step brings back. Add that namespace to the run, or take its manifests out`;
+}
+
 function copiesOf(object: KubeObject, copies: readonly LeftCopy[]): LeftCopy[] {
   const [operator, names] = [operatorOf(object), new Set(claimsOf(object))];
   return copies.filter(

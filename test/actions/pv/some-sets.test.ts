@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { kubeApply } from '../../../src/actions/kube/apply.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { quorumCheck } from '../../../src/actions/quorum/check.ts';
 import { claimObject, ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -65,4 +66,14 @@ it.each([
   const check = { namespace: 'shop', service: 'zookeeper', statefulSet: 'zk', members: 3, stage: 'volumes' };
   const still = { objects: around, files: [setOf('zk', replicas)] };
   expect((await planIn(quorumCheck, { ...check, manifests: 'm' }, still, { impactAt: START })).effect).toBe(effect);
+});
+
+it.each([
+  [['blog'], true],
+  [['blog', 'shop'], false],
+])('kube/apply warns of old data in a namespace that a run about %j forgets: %s', async (named, warns) => {
+  const still = { objects: [...around, released('db')], volumes, files: [setOf('db', 1)] };
+  const planned = await planIn(kubeApply, { path: 'm', namespace: 'shop' }, still, { impactAt: START, named });
+  expect(planned.effect).toBe('blocked');
+  expect(JSON.stringify(planned).includes('also have workloads of shop')).toBe(warns);
 });
