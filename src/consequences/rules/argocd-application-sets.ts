@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt } from '../../inventory/fields.ts';
+import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { ARGO, PLACE, prunedOnceStarted } from './argocd-applications.ts';
+import { switchedOnForOthers } from './argocd-other-clusters.ts';
 import { orphansIn } from './argocd-resources.ts';
 import {
   beginsToRewrite,
@@ -32,9 +34,14 @@ export const argocdApplicationSets: ConsequenceRule = {
     (change.object.apiVersion?.startsWith(`${ARGO}/`) === true && change.object.kind === 'ApplicationSet'),
   react(event: ObjectEvent, view: ClusterView): Reaction[] {
     const { was, is } = event;
-    if (startedBy(event).includes('argocd-applicationset-controller'))
+    if (startedBy(event).includes('argocd-applicationset-controller')) {
+      // the unfreeze and the undo of a freeze ask about other clusters by themselves
+      const isFrozen = was?.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
       // of other generators nobody can tell: the rule of deployers asks
-      return view.ofKind(ARGO, 'ApplicationSet').flatMap((set) => caughtUp(set, view));
+      return view
+        .ofKind(ARGO, 'ApplicationSet')
+        .flatMap((set) => [...caughtUp(set, view), ...(isFrozen ? [] : ofOtherClusters(set, view))]);
+    }
     if (was && isKind(was, '', 'Secret')) return withCluster(was, is, view);
     if (!is || !isKind(is, ARGO, 'ApplicationSet')) return [];
     if (!was) return orphans(is, view);
@@ -43,7 +50,11 @@ export const argocdApplicationSets: ConsequenceRule = {
     const fewer =
       (namesTwice(is) && !isDeepStrictEqual(generatorsOf(was), generatorsOf(is))) ||
       !namesAll(generatorsOf(was), generatorsOf(is));
-    const written = beginsToRewrite(was, is) ? caughtUp(is, view) : fewer ? rewritten(is, view) : [];
+    const written = beginsToRewrite(was, is)
+      ? [...caughtUp(is, view), ...ofOtherClusters(is, view)]
+      : fewer
+        ? rewritten(is, view)
+        : [];
     const known = [...freed, ...written];
     if (!template && !fewer) return known;
     const through = `${nameOf(is)} may delete it: its generators or its template are others`;
@@ -61,6 +72,10 @@ function caughtUp(set: Thing, view: ClusterView): Reaction[] {
     ...despite(rewrites(set), pruned),
     ...(templatesOf(set) ? orphans(set, view) : []),
   ];
+}
+
+function ofOtherClusters(set: Thing, view: ClusterView): Reaction[] {
+  return rewrites(set) ? switchedOnBy(set, view).flatMap((one) => switchedOnForOthers(one, set, view)) : [];
 }
 
 function generatorsOf({ object }: Thing): readonly unknown[] {

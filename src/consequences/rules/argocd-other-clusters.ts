@@ -1,6 +1,10 @@
+import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { HOLD_NOTES } from '../../model/hold-mark.ts';
+import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
-import type { Thing } from '../thing.ts';
+import { nameOf, type Thing } from '../thing.ts';
+import { syncs } from './argocd-comparison.ts';
 import { cascades } from './argocd-deletions.ts';
 import { certaintyOf, destinationOf } from './argocd-destinations.ts';
 
@@ -24,4 +28,44 @@ export function deletedForOthers(application: Thing, view: ClusterView): Reactio
       may: true,
     },
   ];
+}
+
+/** A person is asked before `by` switches on an Application of another cluster that somebody has switched off, whether it has data or not. */
+export function switchedOnForOthers(application: Thing, by: Thing, view: ClusterView): Reaction[] {
+  const { object, endpoint } = application;
+  const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
+  const isOn = isJsonObject(automated) && automated['enabled'] !== false;
+  if (isOn || certaintyOf(application, view) !== 'doubtful') return [];
+  const metadata = { name: `* of Application ${object.metadata.name}` };
+  return [
+    {
+      thing: { endpoint, object: { apiVersion: 'v1', kind: 'Object', metadata } },
+      through: `${nameOf(by)} may switch that Application on. It deploys to ${destinationOf(application)}, which may be ANOTHER CLUSTER, and its auto-sync is off. Ask its owner`,
+      data: 'unknown',
+      may: true,
+    },
+  ];
+}
+
+/**
+ * The sync of a parent gives each child that differs the policy that Git has, and so on downwards. For a parent that drctl has frozen, the unfreeze
+ * and its undo ask by themselves.
+ */
+export function startedByParent(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
+  if (!was || !syncs(is) || was.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined) return [];
+  const isAsked = fieldOf(is.object, 'operation') !== undefined && fieldOf(was.object, 'operation') === undefined;
+  if (syncs(was) && !isAsked) return [];
+  const applications = view.ofKind('argoproj.io', 'Application').filter(({ endpoint }) => endpoint === is.endpoint);
+  const byName = new Map(
+    applications.map((one) => [`${one.object.metadata.namespace ?? ''}/${one.object.metadata.name}`, one]),
+  );
+  const reached = new Set([is]);
+  // a Set also gives what is added while it is read
+  for (const { object } of reached)
+    for (const one of listAt(object, 'status', 'resources')) {
+      const child = byName.get(`${textAt(one, 'namespace') ?? ''}/${textAt(one, 'name') ?? ''}`);
+      const differs = textAt(one, 'kind') === 'Application' && textAt(one, 'status') !== 'Synced';
+      if (child && differs && fieldOf(one, 'requiresPruning') !== true) reached.add(child);
+    }
+  return [...reached].slice(1).flatMap((child) => switchedOnForOthers(child, is, view));
 }

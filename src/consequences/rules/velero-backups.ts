@@ -31,7 +31,7 @@ export const veleroBackups: ConsequenceRule = {
       return view
         .ofKind(GROUP, 'BackupStorageLocation')
         .filter(({ object }) => textAt(object, 'spec', 'accessMode') !== 'ReadOnly')
-        .flatMap((location) => [...overdue(location, view, 'Velero runs again'), ...unlisted(location, view)]);
+        .flatMap((location) => [...onceActive(location, view, 'Velero runs again'), ...unlisted(location, view)]);
     const thing = event.was ?? event.is;
     if (thing && isKind(thing, GROUP, 'Backup')) return [...expired(event), ...moved(event), ...begunAgain(event)];
     if (thing && isKind(thing, GROUP, 'BackupStorageLocation'))
@@ -102,6 +102,23 @@ function lostWithLocation({ was, is }: ObjectEvent, view: ClusterView): Reaction
   return backupsIn(was, view).map((thing) => ({ thing, through }));
 }
 
+/** What Velero deletes at once when it can work on a writable location again, and the last copies that it would delete soon. */
+function onceActive(location: Thing, view: ClusterView, once: string): Reaction[] {
+  const gone = overdue(location, view, once);
+  const soon = lastCopies(location, atStake(location, view), view);
+  return [
+    ...gone,
+    ...soon.filter(({ thing }) => !gone.some((one) => one.thing.object === thing.object)).map(askedAbout),
+  ];
+}
+
+/** Velero could not reach the bucket, and gets other credentials or settings for it. */
+function isMended(was: Thing, is: Thing): boolean {
+  const accessOf = ({ object: { spec } }: Thing) =>
+    ['credential', 'config', 'objectStorage'].map((field) => fieldOf(spec, field));
+  return textAt(was.object, 'status', 'phase') === 'Unavailable' && !same(accessOf(was), accessOf(is));
+}
+
 function askedAbout(reaction: Reaction): Reaction {
   return { ...reaction, data: 'unknown', may: true };
 }
@@ -122,6 +139,8 @@ function opensBucket({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was || isMoved(was, is)) return [unknownBackups(is)];
   // what drctl has made read-only, Velero had open before
   if (isOpened(was, is) && !isHeld(was)) return unlisted(was, view);
+  if (isMended(was, is) && textAt(is.object, 'spec', 'accessMode') !== 'ReadOnly')
+    return [...onceActive(was, view, 'it reaches the bucket').map(askedAbout), ...unlisted(was, view)];
   return isSyncOff(was) && !isSyncOff(is) ? [unknownBackups(is)] : [];
 }
 

@@ -1,0 +1,73 @@
+import { expect, test } from 'vitest';
+import type { JsonObject } from '../../src/model/json.ts';
+import { after, make, NOW, patching, scaling } from './objects.ts';
+
+const HERE = 'https://kubernetes.default.svc';
+const ELSEWHERE = 'https://us.example';
+const ASKS = [expect.stringMatching(/\* of Application shop-us: .*unknown/)];
+
+function programOf(name: string, image: string) {
+  const template = { spec: { containers: [{ name, image }] } };
+  return make(`apps/v1 Deployment tools/${name}`, { spec: { replicas: 0, template } });
+}
+
+const specOf = (server: string, syncPolicy: JsonObject = {}) => ({ destination: { server }, syncPolicy });
+
+test.each([
+  ['is off, on another cluster', specOf(ELSEWHERE), ASKS],
+  ['is on already', specOf(ELSEWHERE, { automated: {} }), []],
+  ['deploys to this cluster', specOf(HERE), []],
+])('the controller of ApplicationSets starts, and an Application %s', (_, spec, expected) => {
+  const template = { metadata: { name: 'shop-us' }, spec: { ...spec, syncPolicy: { automated: {} } } };
+  const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/shop', {
+    spec: { generators: [{ list: { elements: [{}] } }], template },
+  });
+  const child = make('argoproj.io/v1alpha1 Application argocd/shop-us', { spec, owners: [set] });
+  const controller = programOf('argocd-applicationset-controller', 'argoproj/argocd');
+  const found = after([set, child, controller], scaling(controller, 0, 1));
+  expect(found.filter((one) => one.startsWith('Object'))).toEqual(expected);
+});
+
+test.each([
+  ['is switched on', { spec: { syncPolicy: { automated: {} } } }, 'OutOfSync', ASKS],
+  ['is asked to sync', { operation: { sync: {} } }, 'OutOfSync', ASKS],
+  ['is switched on, and Git has the child off too', { spec: { syncPolicy: { automated: {} } } }, 'Synced', []],
+])('the parent of a stopped Application of another cluster %s', (_, patch, status, expected) => {
+  const resources = [{ group: 'argoproj.io', kind: 'Application', namespace: 'argocd', name: 'shop-us', status }];
+  const root = make('argoproj.io/v1alpha1 Application argocd/root', {
+    spec: specOf(HERE),
+    status: { sync: { status }, resources },
+  });
+  const child = make('argoproj.io/v1alpha1 Application argocd/shop-us', { spec: specOf(ELSEWHERE) });
+  expect(after([root, child], patching(root, patch)).filter((one) => one.includes('shop-us:'))).toEqual(expected);
+});
+
+function backupOf(days: number) {
+  const expiration = new Date(NOW + days * 86_400_000).toISOString();
+  const like = { spec: { includedNamespaces: ['blog'] }, status: { phase: 'Completed', expiration } };
+  return make('velero.io/v1 Backup velero/last', like);
+}
+
+const LAST = [expect.stringMatching(/Backup velero\/last: .*unknown/)];
+
+test.each([
+  [1, 'ReadWrite', LAST],
+  [20, 'ReadWrite', []],
+  [1, 'ReadOnly', []],
+])(
+  'Velero starts, and the last backup of a deleted namespace has %i days left in a %s storage',
+  (days, accessMode, expected) => {
+    const location = make('velero.io/v1 BackupStorageLocation velero/default', { spec: { accessMode } });
+    const velero = programOf('velero', 'velero/velero');
+    expect(after([location, backupOf(days), velero], scaling(velero, 0, 1))).toEqual(expected);
+  },
+);
+
+test.each([
+  ['Unavailable', LAST],
+  ['Available', []],
+])('a storage that is %s gets another way to its bucket', (phase, expected) => {
+  const location = make('velero.io/v1 BackupStorageLocation velero/default', { spec: {}, status: { phase } });
+  const change = patching(location, { spec: { config: { insecureSkipTLSVerify: 'true' } } });
+  expect(after([location, backupOf(1)], change)).toEqual(expected);
+});
