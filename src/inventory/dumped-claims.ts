@@ -2,7 +2,8 @@ import type { Situation } from '../model/action.ts';
 import { isDrctlError } from '../model/errors.ts';
 import type { KubeObject, ReadWorld } from '../ports/read-world.ts';
 import { choicesIn } from './choices.ts';
-import { textAt } from './fields.ts';
+import { fieldOf, textAt } from './fields.ts';
+import { selects } from './label-selector.ts';
 import { isMadeAfter } from './lately.ts';
 import { readManifests } from './manifests.ts';
 import { definedOf, type PvFacts, pvFactsOf } from './persistent-volume.ts';
@@ -21,14 +22,16 @@ export interface DumpedClaim {
 }
 
 /**
- * Of volumes that were Bound when they were dumped, or that somebody has written by hand. Such a volume often names no claim: its claim names it.
+ * Of volumes that were Bound when they were dumped, or that somebody has written by hand. Such a volume often names no claim: its claim names it, or selects it.
  * `fallback` is the namespace of a claim whose manifest has none.
  */
 export function dumpedClaimsIn(objects: readonly KubeObject[], fallback?: string): DumpedClaim[] {
   const ofKind = (kind: string) => objects.filter((one) => one.apiVersion === 'v1' && one.kind === kind);
-  const asking = new Map(
-    ofKind('PersistentVolumeClaim').map((one) => [textAt(one, 'spec', 'volumeName'), one.metadata]),
-  );
+  const claims = ofKind('PersistentVolumeClaim');
+  const asking = new Map([
+    ...selectedBy(claims, ofKind('PersistentVolume')),
+    ...claims.map((one) => [textAt(one, 'spec', 'volumeName'), one.metadata] as const),
+  ]);
   return ofKind('PersistentVolume')
     .filter((one) => (textAt(one, 'status', 'phase') ?? 'Bound') === 'Bound')
     .map(pvFactsOf)
@@ -37,6 +40,19 @@ export function dumpedClaimsIn(objects: readonly KubeObject[], fallback?: string
       if (namespace === undefined || name === undefined) return [];
       return [{ namespace, name, volume, ...definedOf({ disk: ec2VolumeIdOf(handle), handle }) }];
     });
+}
+
+/** Each volume that one claim finds by its labels, where neither has another partner. */
+function selectedBy(claims: readonly KubeObject[], volumes: readonly KubeObject[]) {
+  const pairs = claims.flatMap(({ metadata, spec }) => {
+    const selector = fieldOf(spec, 'selector');
+    if (selector === undefined || textAt(spec, 'volumeName')) return [];
+    const [only, ...more] = volumes.filter(
+      (one) => fieldOf(one, 'spec', 'claimRef') === undefined && selects(selector, one.metadata.labels ?? {}),
+    );
+    return only && more.length === 0 ? [[only.metadata.name, metadata] as const] : [];
+  });
+  return [...Map.groupBy(pairs, ([volume]) => volume).values()].flatMap((all) => (all.length === 1 ? all : []));
 }
 
 /** Of volumes that had lost their claims when they were dumped. */

@@ -50,7 +50,7 @@ export function askWhichHolder(claims: readonly Holders[], survey: Pick<Survey, 
   };
 }
 
-/** Without the claims of which only disks of other clusters were found, and which a person has given up. */
+/** Without the claims of which only disks of other clusters, or snapshots of other claims, were found, and which a person has given up. */
 export function withoutGivenUp<
   Seen extends { holders: readonly Holders[]; expected: readonly ExpectedClaim[]; survey: Survey },
 >(seen: Seen, situation: Situation): Seen {
@@ -65,7 +65,8 @@ export function withoutGivenUp<
 
 /** Then none of the answers may be right. */
 function isOnlyElsewhere({ claim, all }: Holders, { cloud }: Pick<Survey, 'cloud'>): boolean {
-  const isTheirs = (one: Holder): boolean => cloud?.elsewhere?.some(({ id }) => id === idOf(one)) === true;
+  const isTheirs = (one: Holder): boolean =>
+    (!('disk' in one) && one.user !== undefined) || cloud?.elsewhere?.some(({ id }) => id === idOf(one)) === true;
   return claim.chosen === undefined && all.length > 0 && all.every(isTheirs);
 }
 
@@ -137,9 +138,9 @@ function textOf(one: Holder): string {
   const { clusters } = 'disk' in one ? one.disk : one.snapshot;
   const time = `${timeOf(one).slice(0, 16)}Z`;
   const cluster = clusters.length === 0 ? '' : `; cluster ${clusters.join(' and ')}`;
-  if (!('disk' in one)) return `taken ${time} of ${one.snapshot.volumeId}, which is gone${cluster}`;
-  const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
   const user = one.user === undefined ? '' : `, but ${one.user} has used it`;
+  if (!('disk' in one)) return `taken ${time} of ${one.snapshot.volumeId}, which is gone${user}${cluster}`;
+  const from = one.disk.snapshotId === undefined ? '' : ` from ${one.disk.snapshotId}`;
   const on = one.disk.attachments.map(({ instance }) => `; attached to ${instance}`).join('');
   return `made ${time}${from}; ${tieText(one)}${user}${cluster}${on}`;
 }

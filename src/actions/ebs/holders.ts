@@ -29,7 +29,7 @@ export type Tie =
  */
 export type Holder =
   | { readonly by: Tie; readonly disk: CloudVolume; readonly user?: string }
-  | { readonly by: 'gone disk'; readonly snapshot: CloudSnapshot; readonly isKnown: boolean };
+  | { readonly by: 'gone disk'; readonly snapshot: CloudSnapshot; readonly isKnown: boolean; readonly user?: string };
 
 /** All that may have the last data of one claim. */
 export interface Holders {
@@ -94,6 +94,8 @@ export async function holdersOf(
       const user = isSaid(first) ? undefined : users.get(id);
       if (disk && user === undefined) return [{ by: first.by, disk }];
       if (disk && user !== undefined) return first.by === 'copy' ? [] : [{ by: first.by, disk, user }];
+      if (snapshot && user !== undefined && user !== keyOf(claim))
+        return first.by === 'copy' ? [] : [{ by: 'gone disk', snapshot, isKnown: false, user }];
       return snapshot ? [{ by: 'gone disk', snapshot, isKnown: known.get(snapshot.id) === keyOf(claim) }] : [];
     });
     const said = mine.filter(({ by }) => by === 'manifests' || by === 'volume name');

@@ -35,6 +35,7 @@ import {
 import { besideChosen, chosenTwice } from './chosen-snapshots.ts';
 import { askAboutDead, hasOnlyDeadVolumes } from './dead-volumes.ts';
 import { diskReads } from './disks.ts';
+import { askAboutEarlierChoice } from './earlier-choice.ts';
 import { unencryptedText } from './encryption.ts';
 import { askWhichHolder, withoutGivenUp } from './holder-question.ts';
 import { type Holders, holdersOf } from './holders.ts';
@@ -225,8 +226,17 @@ function plan({ namespace }: Wanted, all: Seen, situation: Situation): Planned {
       lasting: true,
     };
   if (unclear.length > 0) return askWhichSnapshot(unclear, situation);
-  const untagged = blockedByUntagged(seen, choices, situation);
-  if (untagged) return untagged;
+  return blockedByUntagged(seen, choices, situation) ?? planDisks(namespace, found, seen, lost, situation);
+}
+
+/** Nothing stands in the way any more. */
+function planDisks(
+  namespace: string,
+  found: readonly Found[],
+  seen: Seen,
+  lost: { readonly lost?: string },
+  situation: Situation,
+): Planned {
   const { nodes, volumes } = seen.survey;
   const zonesOf = (counts: Parameters<typeof disksIn>[1]) =>
     [...disksIn(seen.survey, counts)].map(([name, { zone }]) => [name, zone] as const);
@@ -317,7 +327,8 @@ function lookThrough(seen: Seen, situation: Situation) {
   const used = [...seen.snapshots, ...seen.moved].map(({ snapshot }) => snapshot).filter(({ id }) => ids.has(id));
   const others = matches.flatMap((match) => restoredByOther(match, ownOf(match), seen, situation) ?? []);
   const restored = [...used.flatMap((one) => claimIn(one)?.name ?? []), ...others.map(({ claim }) => claim.name)];
-  const ofOthers = askAboutSource(others, situation);
+  const [again] = matches.flatMap((match) => askAboutEarlierChoice(match, ownOf(match), situation) ?? []);
+  const ofOthers = again ?? askAboutSource(others, situation);
   const sources = [...used, ...others.flatMap(({ snapshot }) => snapshot ?? [])];
   const isMade = ({ candidates }: Match): boolean => candidates.some(({ cloud }) => ids.has(cloud?.snapshotId ?? ''));
   const { volumes = [], elsewhere = [] } = seen.survey.cloud ?? {};

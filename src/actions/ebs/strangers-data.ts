@@ -13,7 +13,7 @@ import { noClusterTag } from '../pv/shared-account.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
 import { dumpedDiskOf, isOutdated, seenAt } from './moved-snapshots.ts';
 import { oldDisksIn, withoutOldVolume } from './old-disks.ts';
-import { isCopyOfOtherCluster } from './own-copies.ts';
+import { isCopyOfOtherCluster, isOfOtherCluster } from './own-copies.ts';
 
 interface Seen {
   readonly snapshots: readonly OwnedSnapshot[];
@@ -44,8 +44,11 @@ export function askAboutStrangers(seen: Seen, choices: readonly Choice[], situat
     if (last && last.tags[BOUND_TAG] !== of && !isOutdated(last, claim, situation))
       return ofOtherClaim(of, snapshot?.id ?? id, last);
     const source = snapshot ?? disk;
-    if (source && id !== dumped && isCopyOfOtherCluster(source, situation))
+    const isForeign = snapshot !== undefined && isOfOtherCluster(snapshot, situation);
+    if (source && id !== dumped && (isForeign || isCopyOfOtherCluster(source, situation)))
       return ofOtherCluster(of, source, situation);
+    const other = snapshot && otherVolumeOf(claim, snapshot, survey);
+    if (snapshot && other !== undefined) return ofOtherVolume(of, snapshot.id, other, claim);
     const rivals = (late.get(claim.name) ?? []).filter(({ volumeId }) => volumeId !== id);
     if (!source || rivals.length === 0) continue;
     // a choice ends all questions about the claim, so this one has the offers of the next one too
@@ -120,6 +123,25 @@ function besideLate(of: string, id: string, rivals: readonly CloudSnapshot[]): P
       `to try ${one.id} of ${one.startTime.slice(0, 16)}Z; only you can tell that it has the data: --choose ${of}=${one.id}`,
   );
   return asked(of, id, why, offers);
+}
+
+/** The PersistentVolume that the manifests give to the claim, where the snapshot is of another one. A copy of a snapshot names no disk. */
+function otherVolumeOf(claim: ExpectedClaim, snapshot: CloudSnapshot, { volumes }: Survey): string | undefined {
+  const name = claim.dumpedOn ?? claim.wasOn;
+  if (!name || name === snapshot.madeFor.pv || name === snapshot.volumeId) return undefined;
+  const pv = volumes.find((one) => one.name === name) ?? claim.dumps?.get(name);
+  if (!pv) return snapshot.madeFor.pv === undefined ? undefined : name;
+  // `holdersOf` follows the disks of EBS
+  return ec2VolumeIdOf(pv.handle) === undefined ? name : undefined;
+}
+
+function ofOtherVolume(of: string, id: string, volume: string, { dumps }: ExpectedClaim): Planned {
+  const why = `the manifests give the claim PersistentVolume ${volume}, and the snapshot is of another volume`;
+  return asked(of, id, why, [
+    dumps?.has(volume)
+      ? `if ${volume} is right: --choose ${of}=${volume}`
+      : `if ${volume} is right, add its manifest, and resume with --accept-definition --because "…"`,
+  ]);
 }
 
 function ofOtherClaim(of: string, id: string, noted: CloudSnapshot): Planned {

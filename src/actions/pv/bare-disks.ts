@@ -1,4 +1,5 @@
 import { isNamed, type Candidate, type ExpectedClaim } from '../../inventory/candidate.ts';
+import { dumpedClaimsIn } from '../../inventory/dumped-claims.ts';
 import { lateDumpDoubt } from '../../inventory/late-dumps.ts';
 import { isMadeAfter, isReleasedSince, mayBeGivenUp } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -91,17 +92,23 @@ export function indexed<Given extends Sources>(sources: Given): Given & Indexed 
   return {
     ...sources,
     disks: new Map(sources.survey.cloud?.volumes.map((disk) => [disk.id, disk])),
-    dumpsFor: ({ namespace, name, wasOn = '', chosen = '' }: ExpectedClaim) => {
-      const found = [`${namespace}/${name}`, wasOn, chosen].flatMap((key) => byKey.get(key) ?? []);
+    dumpsFor: (claim: ExpectedClaim) => {
+      const { namespace, name, chosen = '' } = claim;
+      const found = [`${namespace}/${name}`, askedFor(claim) ?? '', chosen].flatMap((key) => byKey.get(key) ?? []);
       return [...new Set(found.map(({ dump }) => dump))];
     },
   };
 }
 
 /** By the id of a disk: the claim of another namespace that the manifests give it to. Tags still name the claim for which a disk was made. */
-export function movedAwayIn(dumped: readonly KubeObject[], namespace: string): ReadonlyMap<string, string> {
+export function movedAwayIn(
+  dumped: readonly KubeObject[],
+  manifests: readonly KubeObject[],
+  namespace: string,
+): ReadonlyMap<string, string> {
+  const asking = new Map(dumpedClaimsIn(manifests, namespace).map((one) => [one.volume, one]));
   return new Map(
-    dumped.map(pvFactsOf).flatMap(({ handle, claim }) => {
+    dumped.map(pvFactsOf).flatMap(({ name, handle, claim = asking.get(name) }) => {
       const id = ec2VolumeIdOf(handle);
       return id !== undefined && claim && claim.namespace !== namespace
         ? [[id, `${claim.namespace}/${claim.name}`]]
@@ -139,7 +146,7 @@ export function barestOf(
     const { claim: of, handle } = pvFactsOf(dump);
     const isOwn = of
       ? (of.namespace === claim.namespace && of.name === claim.name) || dump.metadata.name === chosen
-      : dump.metadata.name === claim.wasOn || (chosen !== undefined && isNamed(asCandidate({ dump }), chosen));
+      : dump.metadata.name === askedFor(claim) || (chosen !== undefined && isNamed(asCandidate({ dump }), chosen));
     if (!isOwn) return [];
     const disk = byId.get(handle ?? '');
     // its disk may be gone as well
@@ -195,7 +202,7 @@ export function staleDump(
 ): Planned | undefined {
   const pv = dump && pvFactsOf(dump);
   if (!pv || claim.chosen !== undefined) return undefined;
-  const isReleased = pv.phase === 'Released';
+  const isReleased = pv.phase === 'Released' || pv.phase === 'Failed';
   // a claim may be dumped later than the volumes; against a Bound one, only a dump of before the disaster counts
   const said = (isReleased || claim.wasOn === claim.dumpedOn ? claim.wasOn : undefined) || pv.name;
   const isRecent = !isReleased || isReleasedSince(pv, { now, ...(impactAt !== undefined && { since: impactAt }) });
@@ -207,7 +214,7 @@ export function staleDump(
     effect: 'blocked',
     because:
       late === undefined
-        ? `${pv.name} may have old data of ${name}: the manifests ${isReleased ? 'show it as Released' : 'have it'}${why}`
+        ? `${pv.name} may have old data of ${name}: the manifests ${isReleased ? `show it as ${pv.phase}` : 'have it'}${why}`
         : `the volume of claim ${name} is in doubt: ${late}`,
     next: [
       'if the claim had another volume, add its PersistentVolume to the manifests, and resume with --accept-definition --because "…"',
@@ -216,6 +223,11 @@ export function staleDump(
     ],
     lasting: true,
   };
+}
+
+/** The PersistentVolume that the manifest of a claim names, or selects by its labels. */
+function askedFor({ wasOn, origin, dumpedOn }: ExpectedClaim): string | undefined {
+  return wasOn ?? (origin?.['selector'] === undefined ? undefined : dumpedOn);
 }
 
 function asCandidate({ disk, dump }: Bare): Candidate {
@@ -246,7 +258,7 @@ export function earlierIn(
   claims: readonly ExpectedClaim[],
   namespace: string,
 ): Map<string, KubeObject> {
-  const asking = new Map(claims.map(({ wasOn, name }) => [wasOn, name]));
+  const asking = new Map(claims.map((claim) => [askedFor(claim), claim.name]));
   return new Map(
     dumped.flatMap((one) => {
       const { claim } = pvFactsOf(one);

@@ -181,7 +181,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
     dumped,
-    movedAway: movedAwayIn(dumped, given.namespace),
+    movedAway: movedAwayIn(dumped, objects, given.namespace),
     now: targetTime(world),
     databases,
     manifests: objects,
