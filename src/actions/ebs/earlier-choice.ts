@@ -22,7 +22,7 @@ export function askAboutEarlierChoice(
   const of = `${claim.namespace}/${claim.name}`;
   return {
     effect: 'blocked',
-    because: `an earlier run has made ${copy.id} for claim ${of} from ${copy.snapshotId ?? ''}. Nothing ties that snapshot to the claim, and the claim has another one`,
+    because: `drctl has made ${copy.id} for claim ${of} from ${copy.snapshotId ?? ''}. Nothing ties that snapshot to the claim, and the claim has another one`,
     next: [
       ...newestOfEach(snapshots).map(
         ({ id, startTime }) => `if ${id} of ${startTime.slice(0, 16)}Z is right: --choose ${of}=${id}`,

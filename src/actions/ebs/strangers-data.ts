@@ -125,7 +125,7 @@ function besideLate(of: string, id: string, rivals: readonly CloudSnapshot[]): P
   return asked(of, id, why, offers);
 }
 
-/** The PersistentVolume that the manifests give to the claim, where the snapshot is of another one. A copy of a snapshot names no disk. */
+/** The PersistentVolume that the manifests give to the claim, where the snapshot is of another one. */
 function otherVolumeOf(claim: ExpectedClaim, snapshot: CloudSnapshot, { volumes }: Survey): string | undefined {
   const name = claim.dumpedOn ?? claim.wasOn;
   if (!name || name === snapshot.madeFor.pv || name === snapshot.volumeId) return undefined;

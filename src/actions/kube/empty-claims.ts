@@ -97,7 +97,7 @@ export function forgottenText(claims: readonly EmptyClaim[], { named = [] }: Sit
     claims.map(({ claim }) => claim.slice(0, claim.indexOf('/'))).filter((one) => !named.includes(one)),
   );
   if (named.length === 0 || others.size === 0) return undefined;
-  return `The run will stop: the manifests also have workloads of ${[...others].toSorted().join(', ')}, whose old data no step brings back. Add that namespace to the run, or take its manifests out`;
+  return `The run may stop: the manifests also have workloads of ${[...others].toSorted().join(', ')}, whose old data no step brings back. Add that namespace to the run, or take its manifests out`;
 }
 
 function copiesOf(object: KubeObject, copies: readonly LeftCopy[]): LeftCopy[] {
