@@ -126,7 +126,7 @@ function unusedClaims({ namespace, workloads, pods, claims }: Running, said: Fro
     // a backup job mounts the claim of the application, and also one for its copies
     const ofJobs = idle.find((claim) => !unused.includes(claim) && own.some((pod) => isDataOf(claim, pod, one)));
     if (ofJobs !== undefined)
-      return [doubt(`${one.label} has an emptyDir, and only jobs mount ${ofJobs}. It may run without its data`)];
+      return [doubt(`${one.label} has an emptyDir, and no workload mounts ${ofJobs}. It may run without its data`)];
     const hasScratch = own.some((pod) => pod.scratch.length > 0);
     const named = unused.find((name) => isNamedAfter(name, one));
     if (own.some((pod) => pod.claims.length > 0)) {

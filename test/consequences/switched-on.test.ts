@@ -71,3 +71,12 @@ test.each([
   const change = patching(location, { spec: { config: { insecureSkipTLSVerify: 'true' } } });
   expect(after([location, backupOf(1)], change)).toEqual(expected);
 });
+
+test('a sync of a parent that drctl has frozen asks too', () => {
+  const resources = [{ kind: 'Application', namespace: 'argocd', name: 'shop-us', status: 'OutOfSync' }];
+  const like = { spec: specOf(HERE), status: { resources }, annotations: { 'drctl/freeze': '{}' } };
+  const root = make('argoproj.io/v1alpha1 Application argocd/root', like);
+  const child = make('argoproj.io/v1alpha1 Application argocd/shop-us', { spec: specOf(ELSEWHERE) });
+  const found = after([root, child], patching(root, { operation: { sync: {} } }));
+  expect(found.filter((one) => one.includes('shop-us:'))).toEqual(ASKS);
+});

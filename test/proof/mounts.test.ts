@@ -97,7 +97,7 @@ it.each([
   const app = named(podWith([{ name, emptyDir: {} }], { volumeMounts: [{ name }] }), 'web-0');
   const ended = { ...named(podWith([data], {}), 'backup-1'), status: { phase: 'Succeeded' } };
   const wrong = await wrongWith([web, cronJob({ volumes: [data] })], app, ...(pods === 'no pod' ? [] : [ended]));
-  expect(wrong.filter((one) => one.includes('only jobs mount data-db-0'))).toHaveLength(doubts);
+  expect(wrong.filter((one) => one.includes('no workload mounts data-db-0'))).toHaveLength(doubts);
 });
 
 it.each([

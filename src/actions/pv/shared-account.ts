@@ -60,7 +60,7 @@ export function blockedByUntagged(
   };
 }
 
-/** `ids` are all that lack the tag, also those that are done. So an override holds while a step goes on, and not for one that comes later. */
+/** `ids` are all disks without the tag, also those that the step has finished. An override holds until another such disk appears. */
 export function noClusterTag(namespace: string, ids: readonly string[], means: string): Guard {
   return { name: 'no-cluster-tag', object: namespace, evidence: digestOf(ids.toSorted()), overridable: true, means };
 }

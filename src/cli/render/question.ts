@@ -49,7 +49,7 @@ export function questionPage(question: Question, look: QuestionLook): string[] {
   const [reason = '', ...advice] = question.text.split('\n');
   // so much advice would push its reason off the screen
   if (kind === 'trouble' && advice.length > 0 && asked.length + BELOW > rows)
-    return [...above, ...answers, ...wrapped(`${sentence(reason)} Scroll up: the best advice comes first.`, width)];
+    return [...above, ...answers, ...wrapped(`${sentence(reason)} Scroll up to see what you can do.`, width)];
   // nothing of what a yes does may be cut, and on a full screen only the end is seen
   if (room < -1) return [...(asked.length > REPEATED ? head : above), ...answers, ...asked];
   // the title and the head of a table say nothing without a row: then it is left to `?`

@@ -48,13 +48,14 @@ export function switchedOnForOthers(application: Thing, by: Thing, view: Cluster
 }
 
 /**
- * The sync of a parent gives each child that differs the policy that Git has, and so on downwards. For a parent that drctl has frozen, the unfreeze
- * and its undo ask by themselves.
+ * The sync of a parent gives each child that differs the policy that Git has, and so on downwards. The unfreeze and the undo of a freeze
+ * ask by themselves before they switch a frozen parent on.
  */
 export function startedByParent(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
-  if (!was || !syncs(is) || was.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined) return [];
+  if (!was || !syncs(is)) return [];
   const isAsked = fieldOf(is.object, 'operation') !== undefined && fieldOf(was.object, 'operation') === undefined;
-  if (syncs(was) && !isAsked) return [];
+  const isFrozen = was.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
+  if (!isAsked && (syncs(was) || isFrozen)) return [];
   const applications = view.ofKind('argoproj.io', 'Application').filter(({ endpoint }) => endpoint === is.endpoint);
   const byName = new Map(
     applications.map((one) => [`${one.object.metadata.namespace ?? ''}/${one.object.metadata.name}`, one]),
