@@ -30,6 +30,11 @@ export interface Change {
   readonly consequences?: readonly Consequence[];
   /** It only asks a controller to look. So it may be repeated for an approved item without a new question. */
   readonly onlyAsks?: true;
+  /**
+   * A controller may write over it by accident. This names what it is meant for, such as one sync. While that is the same, it is sent
+   * again without a new question.
+   */
+  readonly meantFor?: string;
   /** It starts a program that the same step has stopped a moment ago. The program then does only what it would have done without that stop. */
   readonly endsPause?: true;
   /** The manifest of its object, which is being deleted and may go after this Change. Later steps of the run get it. */

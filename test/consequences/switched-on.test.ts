@@ -13,19 +13,34 @@ function programOf(name: string, image: string) {
 
 const specOf = (server: string, syncPolicy: JsonObject = {}) => ({ destination: { server }, syncPolicy });
 
-test.each([
-  ['is off, on another cluster', specOf(ELSEWHERE), ASKS],
-  ['is on already', specOf(ELSEWHERE, { automated: {} }), []],
-  ['deploys to this cluster', specOf(HERE), []],
-])('the controller of ApplicationSets starts, and an Application %s', (_, spec, expected) => {
-  const template = { metadata: { name: 'shop-us' }, spec: { ...spec, syncPolicy: { automated: {} } } };
+const SKIP = 'argocd.argoproj.io/skip-reconcile';
+const PRUNING = specOf(ELSEWHERE, { automated: { prune: true } });
+
+test.each<[string, { spec: JsonObject; annotations?: Record<string, string> }, unknown[], JsonObject?]>([
+  ['is off, on another cluster', { spec: specOf(ELSEWHERE) }, ASKS],
+  ['has `enabled: false`', { spec: specOf(ELSEWHERE, { automated: { prune: true, enabled: false } }) }, ASKS],
+  ['has lost its prune', { spec: specOf(ELSEWHERE, { automated: {} }) }, ASKS],
+  ['is paused by an annotation', { spec: PRUNING, annotations: { [SKIP]: 'true' } }, ASKS],
+  [
+    'has a pause that stays',
+    { spec: PRUNING, annotations: { [SKIP]: 'true' } },
+    [],
+    { preservedFields: { annotations: [SKIP] } },
+  ],
+  ['is on already', { spec: PRUNING }, []],
+  ['deploys to this cluster', { spec: specOf(HERE) }, []],
+])('the controller of ApplicationSets starts, and an Application %s', (_, like, expected, more = {}) => {
+  const template = { metadata: { name: 'shop-us' }, spec: { ...like.spec, syncPolicy: PRUNING.syncPolicy } };
   const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/shop', {
-    spec: { generators: [{ list: { elements: [{}] } }], template },
+    spec: { generators: [{ list: { elements: [{}] } }], template, ...more },
   });
-  const child = make('argoproj.io/v1alpha1 Application argocd/shop-us', { spec, owners: [set] });
-  const controller = programOf('argocd-applicationset-controller', 'argoproj/argocd');
-  const found = after([set, child, controller], scaling(controller, 0, 1));
-  expect(found.filter((one) => one.startsWith('Object'))).toEqual(expected);
+  const child = make('argoproj.io/v1alpha1 Application argocd/shop-us', { ...like, owners: [set] });
+  const plain = programOf('argocd-applicationset-controller', 'argoproj/argocd');
+  const frozen = { ...plain, metadata: { ...plain.metadata, annotations: { 'drctl/freeze': '{}' } } };
+  for (const controller of [plain, frozen]) {
+    const found = after([set, child, controller], scaling(controller, 0, 1));
+    expect(found.filter((one) => one.includes('* of Application shop-us:'))).toEqual(expected);
+  }
 });
 
 test.each([

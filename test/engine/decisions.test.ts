@@ -55,6 +55,14 @@ describe('covered', () => {
     const verdict = coverStep(items, approvals, done, verbs);
     expect(verdict.covered ? 'covered' : verdict.why).toBe(expected);
   });
+
+  it('covers a request that a controller has written over, only while it is meant for the same thing', () => {
+    const [first, second] = ['first', 'second'].map((meantFor) => ({ ...on('a'), meantFor })) as [Change, Change];
+    const approved = [{ items: [item('a', first)] }];
+    expect(coverStep([item('a', first)], approved, [first], verbs).covered).toBe(true);
+    expect(coverStep([item('a', second)], approved, [first], verbs).covered).toBe(false);
+    expect(coverStep([item('a', first)], [{ items: [item('a', on('a', 'off'))] }], [], verbs).covered).toBe(false);
+  });
 });
 
 describe('rollout', () => {

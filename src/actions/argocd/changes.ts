@@ -40,10 +40,13 @@ export function takeAutomation(one: ApplicationFacts, situation: Holding): Chang
   });
 }
 
-/** The only way to end an operation through the object; Argo CD then takes `operation` away (fact 54). */
+/**
+ * The only way to end an operation through the object; Argo CD then takes `operation` away (fact 54). The controller writes the phase
+ * without a precondition, so it can put `Running` back a moment later.
+ */
 export function endOperation(one: ApplicationFacts, endpoint: At): Change {
   const phase = one.phase ?? '';
-  return patchObject({
+  const change = patchObject({
     object: applicationRef(one, endpoint),
     type: 'json',
     patch: [
@@ -57,6 +60,7 @@ export function endOperation(one: ApplicationFacts, endpoint: At): Change {
     because:
       'a sync that runs goes on, and is retried, whatever the policy says. Argo CD deletes a Job or Pod that it still waits for',
   });
+  return one.startedAt === undefined ? change : { ...change, meantFor: `the sync of ${one.startedAt}` };
 }
 
 /** Removes a requested sync while the controller is stopped. Otherwise the sync would start when somebody starts the controller. */

@@ -1,5 +1,6 @@
 import { type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
+import { brakeReleasedBy, type Brakes } from '../../inventory/set-overwrites.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { Whose } from './clusters.ts';
@@ -13,11 +14,12 @@ export interface SetsAhead {
   readonly emptySets: readonly string[];
   /** Those, and all others of which nobody knows in which namespace they deploy next. */
   readonly unforeseenSets: readonly string[];
-  /** They switch auto-sync on for each of their Applications, whatever a person has set there. */
-  readonly syncingSets: readonly string[];
+  /** By the name of an Application: how somebody holds it back, where the controller of its set would end that. */
+  readonly releasedBySets: ReadonlyMap<string, string>;
 }
 
-interface Made {
+interface Made extends Brakes {
+  readonly name: string;
   readonly set?: string;
   readonly cluster: Whose;
 }
@@ -39,7 +41,7 @@ export function setsAhead(
     overrides.some(({ guard }) => guard === 'other-clusters:all');
   const namesOf = (isMeant: (set: KubeObject) => boolean) => sets.filter(isMeant).map(({ metadata }) => metadata.name);
   return {
-    syncingSets: namesOf(switchesSyncOn),
+    releasedBySets: releasedBy(sets, applications),
     emptySets: namesOf((set) => isEmpty(set, mayBeDeserted && isDecided)),
     unforeseenSets: namesOf(
       (set) => isEmpty(set, mayBeDeserted) || (findsNamespaces(set) && mayDeployHere(set, whose)),
@@ -47,12 +49,14 @@ export function setsAhead(
   };
 }
 
-/** A patch or a list of ignored fields may leave auto-sync off, and so does RollingSync (argo-cd docs: Controlling-Resource-Modification). */
-function switchesSyncOn({ spec }: KubeObject): boolean {
-  const automated = fieldOf(spec, 'template', 'spec', 'syncPolicy', 'automated');
-  const exceptions = JSON.stringify(['templatePatch', 'ignoreApplicationDifferences'].map((one) => fieldOf(spec, one)));
-  const isOn = automated !== undefined && automated !== null && fieldOf(automated, 'enabled') !== false;
-  return isOn && !exceptions.includes('syncPolicy') && textAt(spec, 'strategy', 'type') !== 'RollingSync';
+function releasedBy(sets: readonly KubeObject[], applications: readonly Made[]): Map<string, string> {
+  const byName = Map.groupBy(sets, ({ metadata }) => metadata.name);
+  return new Map(
+    applications.flatMap((one) => {
+      const [brake] = byName.get(one.set ?? '')?.flatMap((set) => brakeReleasedBy(set, one) ?? []) ?? [];
+      return brake === undefined ? [] : [[one.name, brake] as const];
+    }),
+  );
 }
 
 /** Its generators search Git or clusters, and its namespace comes from what they find. Only a list says what comes next. */

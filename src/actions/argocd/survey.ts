@@ -22,12 +22,13 @@ import {
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, movedTo, noteOf } from '../../inventory/freeze-note.ts';
+import { SKIP_RECONCILE } from '../../inventory/set-overwrites.ts';
+import { definedOf } from '../../inventory/persistent-volume.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, type Surroundings, trackedBy } from './parents.ts';
 import { setsAhead, type SetsAhead } from './sets-ahead.ts';
 
 export const ARGO_API = 'argoproj.io/v1alpha1';
 export const REFRESH = 'argocd.argoproj.io/refresh';
-export const SKIP_RECONCILE = 'argocd.argoproj.io/skip-reconcile';
 
 /** Argo CD runs PostDelete hooks as soon as the cascade is over (argo-cd controller/appcontroller.go, finalizeApplicationDeletion). */
 const HOOKS = /^(?:pre|post)-delete-finalizer\.argocd\.argoproj\.io(?:\/|$)/;
@@ -79,6 +80,7 @@ export interface ApplicationFacts {
   readonly hasOperation: boolean;
   readonly operation?: JsonObject;
   readonly phase?: string;
+  readonly startedAt?: string;
   readonly message?: string;
   /** `StatefulSet shop/db`: hooks that its sync waits for, and that are no tasks. Argo CD deletes them if the sync is ended. */
   readonly servingHooks: readonly string[];
@@ -305,7 +307,7 @@ function factsOf(
   const flux = fluxParentOf(object);
   const reconciledAt = textAt(object, 'status', 'reconciledAt');
   const phase = textAt(object, 'status', 'operationState', 'phase');
-  const message = textAt(object, 'status', 'operationState', 'message');
+  const [message, startedAt] = ['message', 'startedAt'].map((one) => textAt(object, 'status', 'operationState', one));
   const set = metadata.ownerReferences?.find(({ kind }) => kind === 'ApplicationSet')?.name;
   return {
     name,
@@ -321,8 +323,7 @@ function factsOf(
     prunes: isJsonObject(automated) && automated['prune'] === true,
     hasOperation: isInTheWay(operation, metadata.uid ?? '', situation),
     ...(isJsonObject(operation) && { operation }),
-    ...(phase !== undefined && { phase }),
-    ...(message !== undefined && { message }),
+    ...definedOf({ phase, startedAt, message }),
     servingHooks: servingHooksOf(object),
     ...askedSyncOf(object),
     ...appliedByOf(object),

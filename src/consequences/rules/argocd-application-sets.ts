@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt } from '../../inventory/fields.ts';
-import { HOLD_NOTES } from '../../model/hold-mark.ts';
+import { brakeReleasedBy } from '../../inventory/set-overwrites.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
 import { isKind, nameOf, type Thing } from '../thing.ts';
 import { ARGO, PLACE, prunedOnceStarted } from './argocd-applications.ts';
-import { switchedOnForOthers } from './argocd-other-clusters.ts';
+import { endsFreeze, switchedOnForOthers } from './argocd-other-clusters.ts';
 import { orphansIn } from './argocd-resources.ts';
 import {
   beginsToRewrite,
@@ -16,6 +16,7 @@ import {
   rewrites,
   switchedOnBy,
   templatesOf,
+  writtenBy,
 } from './argocd-templates.ts';
 import { dataInReach } from './reach.ts';
 import { mayStart, startedBy } from './started.ts';
@@ -35,12 +36,10 @@ export const argocdApplicationSets: ConsequenceRule = {
   react(event: ObjectEvent, view: ClusterView): Reaction[] {
     const { was, is } = event;
     if (startedBy(event).includes('argocd-applicationset-controller')) {
-      // the unfreeze and the undo of a freeze ask about other clusters by themselves
-      const isFrozen = was?.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
       // of other generators nobody can tell: the rule of deployers asks
       return view
         .ofKind(ARGO, 'ApplicationSet')
-        .flatMap((set) => [...caughtUp(set, view), ...(isFrozen ? [] : ofOtherClusters(set, view))]);
+        .flatMap((set) => [...caughtUp(set, view), ...(endsFreeze(was, is) ? [] : ofOtherClusters(set, view))]);
     }
     if (was && isKind(was, '', 'Secret')) return withCluster(was, is, view);
     if (!is || !isKind(is, ARGO, 'ApplicationSet')) return [];
@@ -75,7 +74,11 @@ function caughtUp(set: Thing, view: ClusterView): Reaction[] {
 }
 
 function ofOtherClusters(set: Thing, view: ClusterView): Reaction[] {
-  return rewrites(set) ? switchedOnBy(set, view).flatMap((one) => switchedOnForOthers(one, set, view)) : [];
+  return (rewrites(set) ? writtenBy(set, view) : []).flatMap((one) => {
+    const { spec, metadata } = one.object;
+    const brakes = { automated: fieldOf(spec, 'syncPolicy', 'automated'), annotations: metadata.annotations ?? {} };
+    return switchedOnForOthers(one, set, brakeReleasedBy(set.object, brakes), view);
+  });
 }
 
 function generatorsOf({ object }: Thing): readonly unknown[] {

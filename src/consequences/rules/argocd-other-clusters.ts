@@ -30,32 +30,34 @@ export function deletedForOthers(application: Thing, view: ClusterView): Reactio
   ];
 }
 
-/** A person is asked before `by` switches on an Application of another cluster that somebody has switched off, whether it has data or not. */
-export function switchedOnForOthers(application: Thing, by: Thing, view: ClusterView): Reaction[] {
+/**
+ * A person is asked before `by` switches on an Application of another cluster that somebody holds back, whether it has data or not.
+ * `brake` says how it is held back. Undefined: it is not.
+ */
+export function switchedOnForOthers(
+  application: Thing,
+  by: Thing,
+  brake: string | undefined,
+  view: ClusterView,
+): Reaction[] {
   const { object, endpoint } = application;
-  const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
-  const isOn = isJsonObject(automated) && automated['enabled'] !== false;
-  if (isOn || certaintyOf(application, view) !== 'doubtful') return [];
+  if (brake === undefined || certaintyOf(application, view) !== 'doubtful') return [];
   const metadata = { name: `* of Application ${object.metadata.name}` };
   return [
     {
       thing: { endpoint, object: { apiVersion: 'v1', kind: 'Object', metadata } },
-      through: `${nameOf(by)} may switch that Application on. It deploys to ${destinationOf(application)}, which may be ANOTHER CLUSTER, and its auto-sync is off. Ask its owner`,
+      through: `${nameOf(by)} may switch that Application on. It deploys to ${destinationOf(application)}, which may be ANOTHER CLUSTER, and ${brake}. Ask its owner`,
       data: 'unknown',
       may: true,
     },
   ];
 }
 
-/**
- * The sync of a parent gives each child that differs the policy that Git has, and so on downwards. The unfreeze and the undo of a freeze
- * ask by themselves before they switch a frozen parent on.
- */
+/** The sync of a parent gives each child that differs the policy that Git has, and so on downwards. */
 export function startedByParent(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
   if (!was || !syncs(is)) return [];
   const isAsked = fieldOf(is.object, 'operation') !== undefined && fieldOf(was.object, 'operation') === undefined;
-  const isFrozen = was.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
-  if (!isAsked && (syncs(was) || isFrozen)) return [];
+  if (!isAsked && (syncs(was) || endsFreeze(was, is))) return [];
   const applications = view.ofKind('argoproj.io', 'Application').filter(({ endpoint }) => endpoint === is.endpoint);
   const byName = new Map(
     applications.map((one) => [`${one.object.metadata.namespace ?? ''}/${one.object.metadata.name}`, one]),
@@ -68,5 +70,16 @@ export function startedByParent(was: Thing | undefined, is: Thing, view: Cluster
       const differs = textAt(one, 'kind') === 'Application' && textAt(one, 'status') !== 'Synced';
       if (child && differs && fieldOf(one, 'requiresPruning') !== true) reached.add(child);
     }
-  return [...reached].slice(1).flatMap((child) => switchedOnForOthers(child, is, view));
+  return [...reached].slice(1).flatMap((child) => switchedOnForOthers(child, is, offText(child), view));
+}
+
+function offText({ object }: Thing): string | undefined {
+  const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
+  return isJsonObject(automated) && automated['enabled'] !== false ? undefined : 'its auto-sync is off';
+}
+
+/** The Change removes the note of a freeze. Only the unfreeze and the undo of a freeze do that, and they ask about other clusters by themselves. */
+export function endsFreeze(was: Thing | undefined, is: Thing | undefined): boolean {
+  const [before, after] = [was, is].map((one) => one?.object.metadata.annotations?.[HOLD_NOTES.freeze]);
+  return before !== undefined && after === undefined;
 }

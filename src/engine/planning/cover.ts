@@ -34,7 +34,10 @@ export function coverStep(
 ): Verdict {
   const left = remaining(approvals, done);
   const outside: Change[] = [];
-  for (const item of items) outside.push(...uncovered(item, left));
+  const sent = done.filter(({ meantFor }) => meantFor !== undefined);
+  const isResent = (change: Change): boolean =>
+    sent.some((one) => one.meantFor === change.meantFor && sameEffect(one, change));
+  for (const item of items) outside.push(...uncovered(item, left).filter((change) => !isResent(change)));
   if (outside.length === 0) return { covered: true };
   const envelope = approvals.flatMap((one) => [...(one.envelope ?? [])]);
   const all = items.flatMap((item) => [...item.changes]);

@@ -162,7 +162,7 @@ it('names the resource of an operator that owns the ApplicationSet controller', 
 
 const hanging = (kind: string): KubeObject => {
   const resources = [{ kind, namespace: 'billing', name: 'db', hookType: 'PreSync', hookPhase: 'Running' }];
-  const status = { operationState: { phase: 'Running', syncResult: { resources } } };
+  const status = { operationState: { phase: 'Running', startedAt: '2026-01-01T00:00:00Z', syncResult: { resources } } };
   return { ...app('billing', { server: EAST, status }), operation: { sync: {} } };
 };
 
@@ -182,7 +182,10 @@ it.each(['StatefulSet', 'Deployment', 'PersistentVolumeClaim', 'Cluster'])(
 
 it('ends a sync that waits for a Job', async () => {
   const planned = await new Hub(hanging('Job')).plan('freeze', ALL, of('east'));
-  expect(JSON.stringify(itemsOf(planned))).toContain('Terminating');
+  expect(itemsOf(planned)[0]?.changes.at(-1)).toMatchObject({
+    after: { status: { operationState: { phase: 'Terminating' } } },
+    meantFor: 'the sync of 2026-01-01T00:00:00Z',
+  });
 });
 
 it('freezes the Application that heals the ApplicationSet controller before it stops that controller', async () => {
