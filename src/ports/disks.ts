@@ -5,11 +5,17 @@
 export interface CloudReader {
   volumes(filter: CloudFilter): Promise<readonly CloudVolume[]>;
   snapshots(filter: CloudFilter): Promise<readonly CloudSnapshot[]>;
-  instances(
-    ids: readonly string[],
-  ): Promise<readonly { readonly id: string; readonly state: string; readonly zone: string }[]>;
+  instances(ids: readonly string[]): Promise<readonly CloudMachine[]>;
   /** By a trial that changes nothing. Says nothing about the resource's state (fact 33). */
   permitted(write: CloudWrite): Promise<{ readonly allowed: boolean; readonly reason: string }>;
+}
+
+export interface CloudMachine {
+  readonly id: string;
+  readonly state: string;
+  readonly zone: string;
+  /** The clusters that its tags name. */
+  readonly clusters: readonly string[];
 }
 
 /** All of these together; an empty list finds nothing. */

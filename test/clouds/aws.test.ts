@@ -125,7 +125,7 @@ describe('reading', () => {
   test('instances by id', async () => {
     const at = await open(credentialsFile('admin'));
     expect(await at.cloud.instances(['i-0aaaaaaaaaaaaaaa0'])).toEqual([
-      { id: 'i-0aaaaaaaaaaaaaaa0', state: 'running', zone },
+      { id: 'i-0aaaaaaaaaaaaaaa0', state: 'running', zone, clusters: [] },
     ]);
     await at.end();
   });

@@ -14,6 +14,8 @@ export interface Still {
   snapshots?: readonly Ec2Snapshot[];
   /** The state of each machine, by its id. */
   machines?: Readonly<Record<string, string>>;
+  /** The clusters that the tags of each machine name. */
+  machinesOf?: readonly string[];
   files?: readonly SourceFile[];
   /** The target names no AWS endpoint. */
   noCloud?: boolean;
@@ -104,7 +106,7 @@ function matches(object: KubeObject, selector: string | undefined): boolean {
   return object.metadata.labels?.[key ?? ''] === value;
 }
 
-function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWorld['cloud'] {
+function cloudOf({ volumes = [], snapshots = [], machines = {}, machinesOf = [] }: Still): ReadWorld['cloud'] {
   const disks = volumes.map((one) => ({ ...one, ...notedIn(one.tags) }));
   const copies = snapshots.map((one) => ({ ...one, ...notedIn(one.tags) }));
   return {
@@ -112,7 +114,9 @@ function cloudOf({ volumes = [], snapshots = [], machines = {} }: Still): ReadWo
     snapshots: (filter) => Promise.resolve(asked(copies, (one) => one.volumeId, filter)),
     instances: (ids) =>
       Promise.resolve(
-        Object.entries(machines).flatMap(([id, state]) => (ids.includes(id) ? [{ id, state, zone: '' }] : [])),
+        Object.entries(machines).flatMap(([id, state]) =>
+          ids.includes(id) ? [{ id, state, zone: '', clusters: machinesOf }] : [],
+        ),
       ),
     permitted: () => Promise.resolve({ allowed: true, reason: '' }),
   };

@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { detachVolume, isOff } from '../../changes/index.ts';
+import { clusterNamesOf } from '../../inventory/disk-owner.ts';
 import { type Disk, disksOfNamespace } from '../../inventory/disks.ts';
 import { nodeFactsOf } from '../../inventory/survey.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
-import type { CloudVolume } from '../../ports/disks.ts';
+import type { CloudMachine, CloudVolume } from '../../ports/disks.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 import { blockedByLife, type HeldDisk, usedByLost } from '../pv/living-cluster.ts';
 import { blockedByProtector } from '../pv/others-disks.ts';
@@ -35,7 +36,7 @@ interface Seen {
 
 /**
  * A machine that was stopped keeps its disks, and no other one can attach them (fact 15). Only disks that are surely this cluster's are
- * detached, and only from machines that EC2 calls stopped or terminated. Of all others `pv/rebind` says what to do.
+ * detached, and only from machines that EC2 calls stopped or terminated, and whose tags name no other cluster. Of all others `pv/rebind` says what to do.
  */
 export const ebsDetach = defineAction<ReadWorld, Input, Seen>({
   name: 'ebs/detach',
@@ -84,11 +85,21 @@ async function hangingIn(
     .filter((one) => one.state !== 'detached' && (only?.includes(keyOf(one)) ?? true));
   if (attached.length === 0) return [];
   const machines = await world.cloud.instances([...new Set(attached.map(({ instance }) => instance))]);
-  const off = new Map(machines.filter(isOff).map(({ id, state }) => [id, state]));
+  const off = new Map(machines.filter(isOff).map((one) => [one.id, one]));
+  const isTagged = [...off.values()].some(({ clusters }) => clusters.length > 0);
+  const nodes = isTagged ? await world.kube(situation.endpoint).facts('v1', 'Node', {}, nodeFactsOf) : [];
+  const ours = new Set(nodes.map(({ instance }) => instance));
   return attached.flatMap(({ volume, disk, instance, state: attachment }) => {
-    const state = off.get(instance);
-    return state === undefined ? [] : [{ volume, disk, instance, state, isDetaching: attachment === 'detaching' }];
+    const machine = off.get(instance);
+    if (!machine || (!ours.has(instance) && isOfOthers(machine, disk, situation))) return [];
+    return [{ volume, disk, instance, state: machine.state, isDetaching: attachment === 'detaching' }];
   });
+}
+
+/** Another cluster may have got the disk since, and may have stopped its node only for the night. */
+function isOfOthers({ clusters }: CloudMachine, disk: CloudVolume, { cluster }: Situation): boolean {
+  const own = [...disk.clusters, ...(cluster?.lost ?? []), clusterNamesOf(cluster?.eksArn, []).name];
+  return clusters.length > 0 && !clusters.some((name) => own.includes(name));
 }
 
 /** With Multi-Attach one disk is on several machines. */

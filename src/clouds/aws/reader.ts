@@ -1,5 +1,5 @@
 import type { Filter, Instance, Snapshot, Tag, Volume } from '@aws-sdk/client-ec2';
-import type { CloudFilter, CloudReader, CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
+import type { CloudFilter, CloudMachine, CloudReader, CloudSnapshot, CloudVolume, Noted } from '../../ports/disks.ts';
 import { CannotSee } from '../../world/trouble.ts';
 import { codeOf } from './failures.ts';
 import type { AskCloud } from './ask.ts';
@@ -133,12 +133,13 @@ async function readShort<T>(
 }
 
 /** EC2 calls a hibernated machine stopped. Its memory is kept, with mounted filesystems and writes that are not on a disk yet (EC2 API, StateReason). */
-function instanceOf(one: Instance): { id: string; state: string; zone: string } {
+function instanceOf(one: Instance): CloudMachine {
   const state = one.State?.Name ?? 'unknown';
   return {
     id: one.InstanceId ?? '',
     state: state === 'stopped' && one.StateReason?.Code?.endsWith('Hibernate') ? 'hibernated' : state,
     zone: one.Placement?.AvailabilityZone ?? '',
+    clusters: notedIn(tagsOf(one.Tags)).clusters,
   };
 }
 

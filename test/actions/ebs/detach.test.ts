@@ -32,6 +32,22 @@ it.each(['running', 'pending', 'stopping', 'shutting-down', undefined])(
   },
 );
 
+it.each([
+  ['another cluster', {}, 'satisfied'],
+  ['the lost cluster', { lost: ['green'] }, 'changes'],
+  ['this cluster', { eksArn: 'arn:aws:eks:eu-west-1:111122223333:cluster/green' }, 'changes'],
+])('where the tags of the machine name %s, the step is %s', async (_, known, effect) => {
+  const cluster = { uid: 'u', servers: [], hasArgocd: false, ...known };
+  const still = world('stopped', { machinesOf: ['green'] });
+  expect((await planIn(ebsDetach, { namespace: 'shop' }, still, { cluster })).effect).toBe(effect);
+});
+
+it('takes a disk from a stopped node of this cluster, whatever the tags of its machine say', async () => {
+  const node = { ...nodeObject(), spec: { providerID: 'aws:///a/i-1' } };
+  const objects = [node, pvObject({ claim: 'shop/db', handle: 'vol-0' })];
+  expect((await plan(world('stopped', { objects, machinesOf: ['green'] }))).effect).toBe('changes');
+});
+
 it('leaves a disk alone of which nobody can tell the cluster, and waits for one that is on its way', async () => {
   expect((await plan(world('stopped', { objects: [] }))).effect).toBe('satisfied');
   expect(await plan(world('stopped', { volumes: [disk('detaching')] }))).toMatchObject({ items: [{ changes: [] }] });
