@@ -9,6 +9,7 @@ interface Seen {
   readonly databases: readonly KubeObject[];
   readonly manifests: readonly KubeObject[];
 }
+import { isLookalike } from './expected-claims.ts';
 
 /**
  * Only volumes tell the names of a database's claims. Where none was found, no claim is missed, and the database would begin empty.
@@ -29,7 +30,7 @@ export function blockedByEmptyDatabase(
       overridable: true,
       means: 'To go on without the data that was not found',
     };
-    const own = all.flatMap(({ name }) => (marksOf?.(database, name) ? name : []));
+    const own = all.flatMap((one) => (marksOf?.(database, one.name) && !isLookalike(one) ? one.name : []));
     // a volume with backups or with the log is not the database
     const hasData = own.some((name) => !turnOf || turnOf(database, name) !== undefined);
     const asked = [

@@ -4,11 +4,11 @@ import type { ExpectedClaim, Uses } from '../../inventory/candidate.ts';
 import { LAST_APPLIED } from '../../inventory/deployed.ts';
 import { volumesByClaim } from '../../inventory/dumped-claims.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { siblingsOf } from '../../inventory/operators/members.ts';
+import { LEFT_OUT, siblingsOf } from '../../inventory/operators/members.ts';
 import type { Operator } from '../../inventory/operators/operator.ts';
 import { definedOf, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import { bestLast } from '../../inventory/several-dumps.ts';
-import { ordinalsOf } from '../../inventory/workloads.ts';
+import { claimNamesIn, ordinalsOf } from '../../inventory/workloads.ts';
 import { isJsonObject, type JsonObject } from '../../model/json.ts';
 import { isOfOnePod } from '../../inventory/work-claims.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -76,10 +76,21 @@ function claimsOfOperators(
   { namespace, awaited = [] }: ClaimSources,
 ): ExpectedClaim[] {
   const names = [...new Set([...known.keys(), ...awaited])].toSorted();
+  const programs = manifests.filter(
+    ({ kind, metadata }) =>
+      ['Deployment', 'StatefulSet'].includes(kind) && (metadata.namespace ?? namespace) === namespace,
+  );
+  const mounted = new Set(claimNamesIn(programs));
   return manifests.flatMap((database) => {
     const operator = (database.metadata.namespace ?? namespace) === namespace ? operatorOf(database) : undefined;
     if (!operator) return [];
-    return withSiblings(names, database, operator, manifests).flatMap((name): ExpectedClaim[] => {
+    // `postgres-15` of an older Deployment is no member of Cluster `postgres`: with its labels, the operator could delete it
+    const lookalikes = [...known.values()].filter(({ name, labels = {} }) => {
+      const marks = Object.keys(operator.marksOf(database, name)?.labels ?? {});
+      return mounted.has(name) && marks.length > 0 && marks.every((key) => labels[key] === undefined);
+    });
+    const own = names.filter((name) => !lookalikes.some((one) => one.name === name));
+    const members = withSiblings(own, database, operator, manifests).flatMap((name): ExpectedClaim[] => {
       const marks = operator.marksOf(database, name);
       if (!marks) return [];
       const claim = known.get(name) ?? { namespace, name };
@@ -93,7 +104,13 @@ function claimsOfOperators(
         },
       ];
     });
+    return [...members, ...lookalikes.map((one) => ({ ...one, labels: { ...one.labels, [LEFT_OUT]: 'true' } }))];
   });
+}
+
+/** It has the name of a member of a database, and is none. */
+export function isLookalike({ labels }: ExpectedClaim): boolean {
+  return labels?.[LEFT_OUT] === 'true';
 }
 
 /** A member that has one of its claims needs all of them: the volume of its log may be gone without a trace. */

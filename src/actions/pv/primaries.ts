@@ -12,6 +12,7 @@ import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
+import { isLookalike } from './expected-claims.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 /** A database whose operator takes over claims only while its resource is new. */
@@ -65,14 +66,14 @@ export function adoptedOf(known: Known): Adopted[] {
       (labels) => labels?.[adoption.database] ?? [],
     );
     return [...new Set([...said, ...labelled])].flatMap((name): Adopted[] => {
-      const claims = all.filter((claim) => isOf(name, claim.name, operator));
+      const claims = all.filter((claim) => isOf(name, claim.name, operator) && !isLookalike(claim));
       // the log of a member whose data is gone cannot be the primary
       const members = claims
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))
         .toSorted();
       const own = described.filter(({ metadata }) => metadata.name === name);
       const isAbsent = (one: string): boolean =>
-        isOf(name, one, operator) && adoption.memberOf(one) === one && !members.includes(one);
+        isOf(name, one, operator) && adoption.memberOf(one) === one && !all.some((claim) => claim.name === one);
       const dumped = known.dumped?.filter(isAbsent) ?? [];
       const recent = lastCopied(known, (claim) => isOf(name, claim, operator)).filter(isAbsent);
       const found = {
