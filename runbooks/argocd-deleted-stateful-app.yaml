@@ -346,7 +346,13 @@ phases:
       - id: storage-start
         title: Start storage, and any other StatefulSet that was stopped
         uses: kube/start
-        with: { namespace: '${{ params.namespace }}', statefulSets: [storage], manifests: '${{ params.manifests }}' }
+        with:
+          {
+            namespace: '${{ params.namespace }}',
+            statefulSets: [storage],
+            manifests: '${{ params.manifests }}',
+            except: [zookeeper, etcd, kafka],
+          }
         verify:
           - http: { url: '${{ params.storageUrl }}' }
             expect: self.status == 200 && self.json.indexed >= self.json.held

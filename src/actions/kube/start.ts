@@ -25,6 +25,7 @@ const input = z
       .min(1)
       .optional()
       .describe('A file or directory: also its StatefulSets in this namespace, if drctl has stopped them'),
+    except: names.default([]).describe('StatefulSets of the manifests that other steps start, by name'),
   })
   .refine(({ statefulSets, deployments, manifests }) => statefulSets.length + deployments.length > 0 || manifests, {
     message: 'say which: give statefulSets, deployments or manifests',
@@ -70,14 +71,16 @@ export const kubeStart = defineAction<ReadWorld, Input, Seen>({
 
 /** Names of the StatefulSets of the manifests that drctl has stopped. */
 async function stoppedAmong(
-  { namespace, manifests }: Input,
+  { namespace, manifests, except }: Input,
   world: ReadWorld,
   situation: Situation,
 ): Promise<string[]> {
   if (manifests === undefined) return [];
   const meant = await setsOfManifests(world, manifests, namespace, situation.baseDir);
   const live = await world.kube(situation.endpoint).facts('apps/v1', 'StatefulSet', { namespace }, setFactsOf);
-  return live.flatMap(({ name, annotations }) => (meant.has(name) && REPLICAS_NOTE in annotations ? name : []));
+  return live.flatMap(({ name, annotations }) =>
+    meant.has(name) && !except.includes(name) && REPLICAS_NOTE in annotations ? name : [],
+  );
 }
 
 async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {

@@ -115,6 +115,14 @@ describe('kube/start', () => {
     expect(blockedBecause(planned)).toContain('zookeeper waits for its claim data-zookeeper-1');
   });
 
+  it('starts the stopped sets of the manifests, but not those that are left to other steps', async () => {
+    const text = '{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: kafka}}';
+    const still = { objects: [stopped, ...claims], files: [{ path: '/runbooks/m/all.yaml', text }] };
+    const given = { namespace: 'shop', manifests: 'm' };
+    expect((await planIn(kubeStart, given, still)).effect).toBe('changes');
+    expect((await planIn(kubeStart, { ...given, except: ['kafka'] }, still)).effect).toBe('satisfied');
+  });
+
   it('refuses an empty list', () => {
     expect(kubeStart.input.safeParse({ namespace: 'shop', statefulSets: [] }).success).toBe(false);
   });
