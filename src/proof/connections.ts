@@ -54,7 +54,7 @@ const NAMING = /^(?:app|name|component|release|k8s-app|app\.kubernetes\.io\/(?:n
 
 /**
  * A Service for the leader, or for a preview, may select no pod for a while, and is only named. It is in doubt if nothing has the labels that name
- * its program, or if each Service asks for a label of which each pod and workload has another value.
+ * its program, or if each Service asks for a label of which each pod and workload of that program has another value.
  */
 async function servicesWithoutPods(
   names: readonly string[],
@@ -69,7 +69,8 @@ async function servicesWithoutPods(
     const wanted = isJsonObject(selector) && names.includes(name) ? Object.entries(selector) : [];
     const ports = listAt(spec, 'ports').map((port) => textAt(port, 'targetPort'));
     // a headless Service gives the addresses of its pods, whatever their ports are
-    return wanted.length === 0 ? [] : { name, wanted, ports: textAt(spec, 'clusterIP') === 'None' ? [] : ports };
+    const isHeadless = textAt(spec, 'clusterIP') === 'None';
+    return wanted.length === 0 ? [] : { name, wanted, isHeadless, ports: isHeadless ? [] : ports };
   });
   const isCutOff = services.every(({ wanted }) =>
     labelled.every(({ labels }) => wanted.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value)),
@@ -92,8 +93,8 @@ async function servicesWithoutPods(
     }
     const isMet = wanted.some(([key, value]) => labelled.some(({ labels }) => fieldOf(labels, key) === value));
     const naming = wanted.filter(([key]) => NAMING.test(key));
-    const hasProgram = labelled.some(({ labels }) => naming.every(([key, value]) => fieldOf(labels, key) === value));
-    if (isMet && hasProgram && !isCutOff)
+    const program = labelled.filter(({ labels }) => naming.every(([key, value]) => fieldOf(labels, key) === value));
+    if (isMet && program.length > 0 && !isCutOff && !isOtherSlot(wanted, program, services))
       return selected.length > 0
         ? []
         : [{ state: 'ok', text: `Service ${namespace}/${name} is there, and selects no pod now` }];
@@ -101,6 +102,19 @@ async function servicesWithoutPods(
     return [{ state: 'unseen', text, look }];
   });
   return [...leaving, ...unserved];
+}
+
+type Selector = readonly (readonly [string, unknown])[];
+
+/** The Service asks for `slot: green`, all of its program has `slot: blue`, and no other Service leads users there. */
+function isOtherSlot(
+  wanted: Selector,
+  program: readonly { readonly labels: unknown }[],
+  services: readonly { readonly wanted: Selector; readonly isHeadless: boolean }[],
+): boolean {
+  const isRuledOut = (selector: Selector): boolean =>
+    program.every(({ labels }) => selector.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value));
+  return isRuledOut(wanted) && services.every((one) => one.isHeadless || isRuledOut(one.wanted));
 }
 
 /** A chart that was rendered without the values of production often has an emptyDir in place of its claim. */
