@@ -48,5 +48,11 @@ export function plainServer(server: string): string {
 export function isKnownAs({ server, name }: Destination, cluster: OwnCluster | undefined): boolean {
   if (!cluster) return false;
   if (cluster.eksArn !== undefined && [server, name].includes(cluster.eksArn)) return true;
-  return server !== undefined && cluster.servers.some((one) => plainServer(one) === plainServer(server));
+  // behind a proxy that chooses the cluster by the login, such as Teleport, only the query tells clusters apart
+  return server?.includes('?') === false && sharesAddress(server, cluster);
+}
+
+/** Whether this is an address of the cluster, apart from its query. */
+export function sharesAddress(server: string, cluster: OwnCluster | undefined): boolean {
+  return cluster?.servers.some((one) => plainServer(one) === plainServer(server)) ?? false;
 }

@@ -4,6 +4,7 @@ import {
   isInCluster,
   isKnownAs,
   plainServer,
+  sharesAddress,
 } from '../../inventory/argocd-destination.ts';
 import { digestOf } from '../../model/digest.ts';
 import { isOverridden, type Guard, type Situation } from '../../model/action.ts';
@@ -37,7 +38,7 @@ export function judgeOf(
   return (one) => {
     if (isOwn(one)) return 'own';
     if (isInCluster(one) || isOtherEks(one, cluster)) return 'other';
-    if (mayLeadHome(one)) return 'unknown';
+    if (mayLeadHome(one) || sharesAddress(one.server ?? '', cluster)) return 'unknown';
     return told[one.name === undefined ? 'server' : 'name'] && !marked.has(clusterLabelOf(one)) ? 'other' : 'unknown';
   };
 }

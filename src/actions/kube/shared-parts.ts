@@ -5,6 +5,7 @@ import { FLUX_DEPLOYERS, servedOf } from '../../inventory/flux.ts';
 import { unlessForbidden } from '../../inventory/unless-forbidden.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { KubeObject, KubeReader } from '../../ports/read-world.ts';
+import { REPLICAS_NOTE } from '../members.ts';
 import { ARGO_API } from '../argocd/survey.ts';
 
 /** A write to a part of Argo CD or Flux on which several deployers depend. */
@@ -69,12 +70,17 @@ type Depends = (deployer: KubeObject) => boolean;
 const PROGRAMS: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'ReplicaSet']);
 const SETTINGS: ReadonlySet<string> = new Set(['ConfigMap', 'Secret']);
 
-/** A program that keeps some of its pods goes on as before. */
+/** A Deployment that keeps some of its pods goes on as before. The members of a StatefulSet may each serve other clusters (sharding). */
 function actOf(live: KubeObject, written: KubeObject): string | undefined {
   const { kind, metadata } = live;
   const changes = (...path: string[]): boolean => !isDeepStrictEqual(fieldOf(live, ...path), fieldOf(written, ...path));
   if (!PROGRAMS.has(kind)) return changes('spec') || changes('data') ? `changes ${kind} ${metadata.name}` : undefined;
-  if (numberAt(written, 'spec', 'replicas') === 0 && changes('spec', 'replicas')) return `stops ${metadata.name}`;
+  const [before = 1, after = 1] = [live, written].map((one) => numberAt(one, 'spec', 'replicas'));
+  if (after === 0 && before > 0) return `stops ${metadata.name}`;
+  if (after < before && kind === 'StatefulSet') return `stops members of ${metadata.name}`;
+  // drctl has asked when it stopped the program. Whoever else has stopped it may need it to stay so
+  if (before === 0 && after > 0 && !Object.keys(metadata.annotations ?? {}).includes(REPLICAS_NOTE))
+    return `starts ${metadata.name}`;
   return changes('spec', 'template') ? `changes ${metadata.name}` : undefined;
 }
 

@@ -49,6 +49,17 @@ it('kube/scale asks, with the count, before it stops an Argo CD that serves othe
   expect((await planIn(kubeScale, { ...input, name: 'web' }, { objects: [web, HERE, WEST] })).effect).toBe('changes');
 });
 
+it.each([
+  [0, 1, 'starts argocd-application-controller'],
+  [3, 1, 'stops members of argocd-application-controller'],
+])('kube/scale asks before it takes a shared controller from %i to %i members', async (before, replicas, text) => {
+  const name = 'argocd-application-controller';
+  const controller = make(`apps/v1 StatefulSet argocd/${name}`, { spec: { replicas: before } });
+  const input = { kind: 'StatefulSet', namespace: 'argocd', name, replicas };
+  expect(blockedBecause(await planIn(kubeScale, input, { objects: [controller, HERE, WEST] }))).toContain(text);
+  expect((await planIn(kubeScale, input, { objects: [controller, HERE] })).effect).toBe('changes');
+});
+
 it('kube/patch and kube/stop ask too, and only where the last pod goes', async () => {
   const name = 'argocd-repo-server';
   const server = make(`apps/v1 Deployment argocd/${name}`, { spec: { replicas: 2 } });
