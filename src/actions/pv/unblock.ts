@@ -68,8 +68,12 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
         ...chooseLines(match),
         'a step with pv/rebuild before this one then makes its PersistentVolume. namespace-deleted and cluster-lost have such a step',
       ];
+    const hasNoDisk = `if the disk belongs to ${by.namespace}/${by.name}, then ${claim.namespace}/${claim.name} has no disk. Take that claim out of the manifests, and resume with --accept-definition --because "…"`;
     if (taken.under?.phase === 'Available' && claim.chosen === undefined)
-      return [`if it has the data of this claim: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`];
+      return [
+        `if it has the data of this claim: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`,
+        ...(by.namespace === claim.namespace ? [] : [hasNoDisk]),
+      ];
     const look = `see who uses it: ${commandLine(['kubectl', 'describe', 'pvc', '-n', by.namespace, by.name])}`;
     // members of one set may be on each other's disks
     if (claim.chosen !== undefined && by.namespace === claim.namespace)
@@ -79,7 +83,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
       ];
     return [
       look,
-      `if the disk belongs to ${by.namespace}/${by.name}, then ${claim.namespace}/${claim.name} has no disk. Take that claim out of the manifests, and resume with --accept-definition --because "…"`,
+      hasNoDisk,
       `${taken.under?.phase === 'Released' ? 'if it has the data of this claim' : 'once that claim is gone'}: --choose ${claim.namespace}/${claim.name}=${nameOf(taken)}`,
     ];
   },
