@@ -10,11 +10,13 @@ import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { applyObject, createObject } from '../../changes/index.ts';
 import { kubeApply as applyKind } from '../../changes/kube-apply.ts';
 import { kubeCreate as createKind } from '../../changes/kube-create.ts';
+import { mindOf } from '../minds.ts';
 import { orRefusal } from '../refusal.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { applyInput, type ApplyInput } from './apply-input.ts';
 import { observeApply, type ApplySeen, type Wanted } from './apply-observe.ts';
 import { blocked, createLine, IMMUTABLE, isFixedInClass, isOfOthers, misfits, refusals } from './apply-refusals.ts';
+import { INVALID, invalidText } from './apply-trial.ts';
 import { besides, holds, partOf, sameForServer } from './compare.ts';
 import { forgottenText } from './empty-claims.ts';
 import { placeholderText } from './placeholders.ts';
@@ -23,7 +25,7 @@ import { tierOf } from './order.ts';
 import { againstUndo, askAbout, type Reach, reachOfPatch, reachOfShared } from './shared-deployers.ts';
 import { type SharedWrite, sharedWriteOf } from './shared-parts.ts';
 
-type Seen = ApplySeen & { readonly shared: readonly SharedWrite[] };
+type Seen = ApplySeen & { readonly shared: readonly SharedWrite[]; readonly invalid: string | undefined };
 
 /** A directory of manifests, stripped of its former life, in an order in which each finds what it needs. Never deletes. */
 export const kubeApply = defineAction<ReadWorld, ApplyInput, Seen>({
@@ -54,11 +56,12 @@ async function observe(
   const kube = world.kube(situation.endpoint);
   const open = seen.wanted.filter((one) => isOpen(one, given));
   const shared = await pLimit(8).map(open, async (one) => one.live && sharedWriteOf(one.live, storedOf(one), kube));
-  return { ...seen, shared: shared.filter((one) => one !== undefined) };
+  const waiting = open.filter(({ object, served }) => {
+    const home = seen.namespaces[object.metadata.namespace ?? ''];
+    return !only && served && home !== undefined && (!home.exists || home.terminating);
+  });
+  return { ...seen, shared: shared.filter((one) => one !== undefined), invalid: await invalidText(waiting, kube) };
 }
-
-/** Statuses for a field that is not known, and for a value that is not allowed. */
-const INVALID: ReadonlySet<number> = new Set([400, 422]);
 
 function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
   const open = seen.wanted.filter((one) => isOpen(one, given)).toSorted(byTier);
@@ -86,9 +89,7 @@ function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
       !live && dryRun && 'status' in dryRun && INVALID.has(dryRun.status) ? `the API server calls ${key} invalid` : [],
     ),
   ];
-  const unfilled = placeholderText(open);
   const homeless = seen.homeless ?? otherHomeless(seen, situation);
-  const forgotten = forgottenText(seen.wouldBeEmpty, situation);
   if (refused.length > 0)
     return {
       ...blocked(refused),
@@ -97,12 +98,13 @@ function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
         seen.wanted.some((one) => misfits(one, given).length > 0)) && {
         lasting: true as const,
       }),
-      ...(unfilled !== undefined && { mind: unfilled }),
-      ...(forgotten !== undefined && { mind: forgotten }),
-      ...(never && { mind: `The run may stop at a manifest: ${never}` }),
-      ...(homeless !== undefined && {
-        mind: `Namespace ${homeless} does not exist, and no manifest of ${given.path} makes it. Add one, or create it first: ${createLine(homeless)}`,
-      }),
+      ...mindOf(
+        never ? `The run may stop at a manifest: ${never}` : seen.invalid,
+        forgottenText(seen.wouldBeEmpty, situation),
+        placeholderText(open),
+        homeless &&
+          `Namespace ${homeless} does not exist, and no manifest of ${given.path} makes it. Add one, or create it first: ${createLine(homeless)}`,
+      ),
       foreseen: open.map((one) => foreseenOf(one, given, situation)),
     };
   const stop =
@@ -119,12 +121,12 @@ function plan(given: ApplyInput, seen: Seen, situation: Situation): Planned {
     return {
       effect: 'satisfied',
       because: `${all} ${isPart ? 'that this step takes from' : 'of'} ${given.path} ${are} there${hooksText(seen)}`,
-      ...mindOf(seen, []),
+      ...notesOf(seen, []),
     };
   const missing = open.filter(({ live }) => !live).length;
   return {
     effect: 'changes',
-    ...mindOf(seen, open),
+    ...notesOf(seen, open),
     ...(missing > 0 && {
       wrong: isPart
         ? `${missing} or more objects of the manifests are missing`
@@ -167,7 +169,7 @@ function classNext({ object, file }: Wanted): { readonly next?: readonly string[
 }
 
 /** What was left out of the manifests, and which operator nobody has tried. */
-function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: string } {
+function notesOf(seen: Seen, open: readonly Wanted[]): { readonly mind?: string } {
   const { finished, installers, restores, backups, wanted, unmet } = seen;
   const held = wanted.flatMap(({ key, isHeld }) => (isHeld ? [key] : []));
   const texts = [
@@ -177,7 +179,7 @@ function mindOf(seen: ApplySeen, open: readonly Wanted[]): { readonly mind?: str
       : undefined,
     // what is there with another value, and stays so, was filled in
     placeholderText(wanted.filter((one) => open.includes(one) || !one.live || holds(one.live, one.object))),
-    ...(open.length > 0 ? [unmet, seen.late] : []),
+    ...(open.length > 0 ? [seen.invalid, unmet, seen.late] : []),
     untriedText(open.map(({ object }) => object)),
     open.length === 0 && finished.length > 0
       ? `drctl did not make these again, because they were carried out before: ${finished.join(', ')}`
