@@ -38,6 +38,8 @@ export function idleSetFindings(
   const [first, ...more] = idle;
   if (first === undefined) return [];
   const replicas = own.length + Math.max(...idle.map(ordinalOf)) - last;
+  // the set may only wait for an earlier member, and the command would then take members away. Other findings tell of that
+  if (replicas <= (set.replicas ?? 0) || own.some(({ isUnready }) => isUnready)) return [];
   const text = `StatefulSet ${namespace}/${set.name} has no pod for claim ${first}${more.length > 0 ? ` and ${more.length} more` : ''}, and its manifest has ${set.replicas === undefined ? 'no replicas' : `replicas: ${set.replicas}`}. It may lack that data. To start those members: kubectl -n ${namespace} scale statefulset ${set.name} --replicas ${replicas}`;
   return [{ state: 'unseen', text, look: `kubectl get pvc,pods -n ${namespace}` }];
 }

@@ -30,6 +30,7 @@ import { endangeredFindings } from './endangered.ts';
 import { diskOf } from './ground.ts';
 import { folderFindings } from './folders.ts';
 import { idleDatabaseFindings, idleSetFindings } from './idle-members.ts';
+import { laterMemberFindings } from './later-members.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { misusedFindings } from './misused-disks.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
@@ -267,11 +268,12 @@ async function claimsIn(
   const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
   const ofPods = recovered.onlyData ? [] : [...waiting, ...idleDatabaseFindings(said.operated, place, pods, from)];
   const idle = said.unscaled.flatMap((set) => idleSetFindings(set, place, pods, from, chosen));
+  const later = recovered.onlyData ? [] : laterMemberFindings({ ...place, cloud }, said, pods, from);
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
   const tagged = oldTagFindings(namespace, cloud ?? [], lost);
-  return [gone, missing, harmed, copied, ofPods, idle, refused, stand, crossed, tagged].flat();
+  return [gone, missing, harmed, copied, ofPods, idle, later, refused, stand, crossed, tagged].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */
