@@ -210,7 +210,8 @@ function whyNot({ cloud }: Candidate, survey: Survey): string {
     return `${taken.name} on it is reserved for claim ${taken.claim.namespace}/${taken.claim.name}, which does not use it`;
   if (taken?.claim)
     return `${taken.name} on it belongs to claim ${taken.claim.namespace}/${taken.claim.name} now: look who made that, and what is on the disk`;
-  if (over.length === 0) return 'no PersistentVolume uses it';
+  const copy = cloud?.snapshotId === undefined ? '' : `it is a copy, made from ${cloud.snapshotId}, and `;
+  if (over.length === 0) return `${copy}no PersistentVolume uses it`;
   const names = over.map(({ name }) => name).join(' and ');
   return cloud?.snapshotId === undefined
     ? `${names} all use it: one disk takes one PersistentVolume`

@@ -1,3 +1,4 @@
+import { dumpedClaimsIn, earlierClaimsIn } from '../../inventory/dumped-claims.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
 import type { ClassFacts } from '../../inventory/storage-class.ts';
@@ -55,4 +56,20 @@ export function otherDriverText(
     .filter((pv) => driversFor(pv).every((one) => one !== pv.driver && one !== IN_TREE_EBS));
   if (!first) return undefined;
   return `The manifests give ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`} the driver ${first.driver ?? ''}, and this cluster makes such volumes with ${driversFor(first).join(' and ')}. Unless the first one is installed too, no pod can use such a volume: change spec.csi.driver and the zone key in the manifests`;
+}
+
+/** A volume that was Released in its dump is not made again. It may be all that is left of its claim. `wanted` are the claims of the step. */
+export function releasedText(
+  namespace: string,
+  manifests: readonly KubeObject[],
+  wanted: readonly { readonly name: string }[],
+): string | undefined {
+  const bound = dumpedClaimsIn(manifests, namespace).filter((one) => one.namespace === namespace);
+  const known = new Set([...wanted, ...bound].map(({ name }) => name));
+  const [first, ...more] = earlierClaimsIn(manifests).filter(
+    (one) => one.namespace === namespace && !known.has(one.name),
+  );
+  if (!first) return undefined;
+  const others = more.length > 0 ? ` (and ${more.length} more)` : '';
+  return `${first.volume} of claim ${first.name}${others} was not Bound in its dump, so drctl does not make it again. To get it back, add a manifest of that claim`;
 }

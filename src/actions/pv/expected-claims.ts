@@ -94,7 +94,7 @@ function claimsOfOperators(
       const marks = operator.marksOf(database, name);
       if (!marks) return [];
       const claim = known.get(name) ?? { namespace, name };
-      const labels = { ...marks.labels, ...claim.labels };
+      const labels = { ...marks.labels, ...(claim.labels ?? operator.usualLabelsOf?.(database.metadata.name)) };
       const annotations = { ...marks.annotations, ...claim.annotations };
       return [
         {

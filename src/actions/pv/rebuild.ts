@@ -27,7 +27,7 @@ import { blockedByTemplate, unclaimedIn, unclaimedText } from './unclaimed.ts';
 import { blockedByNote } from './noted-otherwise.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { dumpedMembers } from './dumped-members.ts';
-import { otherDriverText, otherPolicyText, rebuiltAmong, unseenText } from './dump-notes.ts';
+import { otherDriverText, otherPolicyText, rebuiltAmong, releasedText, unseenText } from './dump-notes.ts';
 import { askWhich, chosenAndGone, withoutGivenAway } from './dump-choices.ts';
 import { blockedByChoice, blockedByClusterTag, blockedByProtector, disksBorrowedFor } from './others-disks.ts';
 import { originalsOf } from './originals.ts';
@@ -77,6 +77,7 @@ import { blockedByUntagged, copiedTagsText, unclearText } from './shared-account
 interface Seen {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
+  readonly released: string | undefined;
   /** PersistentVolumes that the manifests have and the cluster has not. */
   readonly dumped: readonly KubeObject[];
   /** By the id of a disk: the claim of another namespace that the manifests give it to. */
@@ -180,6 +181,7 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
       : [],
     survey: seen,
     expected: only ? claims.filter(({ name }) => only.includes(name)) : claims,
+    released: releasedText(given.namespace, objects, claims),
     dumped,
     movedAway: movedAwayIn(dumped, objects, given.namespace),
     now: targetTime(world),
@@ -238,7 +240,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const unclaimed = unclaimedText(left, given.namespace);
   const policy = otherPolicyText(rebuiltAmong(seen.manifests, seen.survey.volumes));
   const loss = passedLoss(options, seen.survey, situation);
-  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, policy) };
+  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, seen.released, policy) };
   // also where somebody else has made the PersistentVolumes and the claims
   const alive = options.length > 0 ? blockedByLife(seen.used, situation) : undefined;
   if (alive) return alive;
@@ -272,6 +274,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       untriedText(seen.databases),
       moved,
       unclaimed,
+      seen.released,
       unseenText(found),
       otherPolicyText(found.map(({ bare }) => bare.dump)),
       otherDriverText(found, seen.classes),

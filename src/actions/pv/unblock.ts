@@ -66,7 +66,7 @@ const NEXT: Readonly<Record<ProblemCode, (match: Match, problem: Problem) => rea
       return [
         ...lostClusterLines(match),
         ...chooseLines(match),
-        'a step with pv/rebuild before this one then makes its PersistentVolume. namespace-deleted and cluster-lost have such a step',
+        'in a runbook of your own, put a step with pv/rebuild before this one: it then makes the PersistentVolume',
       ];
     const hasNoDisk = `if the disk belongs to ${by.namespace}/${by.name}, then ${claim.namespace}/${claim.name} has no disk. Take that claim out of the manifests, and resume with --accept-definition --because "…"`;
     if (taken.under?.phase === 'Available' && claim.chosen === undefined)

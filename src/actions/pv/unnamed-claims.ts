@@ -102,7 +102,8 @@ export function waitingText(
     return `these claims are Bound, and no manifest has them: ${someOf(bound)}${going}. Save them among the manifests, and resume with --accept-definition and --because: kubectl -n ${claims[0]?.namespace ?? ''} get pvc -o yaml`;
   if (names.length === 0 && bare.some((name) => isOfDatabase(name, databases)))
     return `the tags of disks name ${someOf(bare)}, and drctl cannot tell which disks the database had last. Say it for each claim: --choose NAMESPACE/CLAIM=VOLUME`;
-  if (names.length === 0 && bare.length > 0) return `the tags of disks name ${someOf(bare)}: ${ADD_MANIFESTS}`;
+  if (names.length === 0 && bare.length > 0)
+    return `the tags of disks name ${someOf(bare)}: ${ADD_MANIFESTS}. If the workload was renamed, give each claim its NEW name, and add --choose NAMESPACE/CLAIM=VOLUME for it`;
   if (names.length === 0)
     return 'add a manifest of each claim, or name a free volume for it: --choose NAMESPACE/CLAIM=VOLUME';
   const [database] = databases;

@@ -18,6 +18,8 @@ export interface Operator {
   readonly pause?: Pause;
   /** Other settings with which people keep a database from starting. drctl only names them. */
   readonly switches?: readonly Pause[];
+  /** Labels that its claims have by default. The operator starts without them, but needs them to resize a claim. */
+  readonly usualLabelsOf?: (database: string) => Readonly<Record<string, string>>;
   /** The name of the database, by the labels of its StatefulSet. Absent: the operator gives its sets an ownerReference. */
   readonly databaseOfSet?: (labels: Readonly<Record<string, string>>) => string | undefined;
   /** What the operator looks for on this claim of the database. Undefined: the claim is not of this database. */

@@ -19,6 +19,8 @@ export const zalando: Operator = {
   // `enable_owner_references` is off by default; these are the default `cluster_labels` and `cluster_name_label`
   databaseOfSet: (labels) => (labels['application'] === 'spilo' ? labels['cluster-name'] : undefined),
   marksOf,
+  // pkg/cluster/volumes.go, listPersistentVolumeClaims
+  usualLabelsOf: (name) => ({ application: 'spilo', 'cluster-name': name }),
   // zalando/postgres-operator#2592, patroni#1507
   ifMadeEarly:
     'Patroni may then keep the id of the empty database, and refuse the old data, though its pods are Ready. The last check of the run looks at that id',

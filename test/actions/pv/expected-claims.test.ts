@@ -21,3 +21,10 @@ it.each([
     { name: 'data-db-1', request: '1Gi', storageClass: 'gp3' },
   ]);
 });
+
+it('gives a claim of Zalando the labels by which its operator resizes it', () => {
+  const database = { apiVersion: 'acid.zalan.do/v1', kind: 'postgresql', metadata: { name: 'db' }, spec: {} };
+  expect(expectedClaimsOf({ namespace: 'shop', awaited: ['pgdata-db-0'] }, [database])).toMatchObject([
+    { name: 'pgdata-db-0', labels: { application: 'spilo', 'cluster-name': 'db' } },
+  ]);
+});
