@@ -1,3 +1,4 @@
+import { HOLD_NOTES } from '../model/hold-mark.ts';
 import { fieldOf } from '../inventory/fields.ts';
 import { groupOf, type ObjectRef } from '../model/object-ref.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -72,3 +73,8 @@ export function isHook({ object: { metadata } }: Thing): boolean {
 
 /** Volumes that are folders of a server or a node, as `spec` of a PersistentVolume names them: no snapshot can be made of them. */
 export const FOLDERS = ['nfs', 'hostPath', 'local', 'cephfs', 'glusterfs', 'azureFile'] as const;
+
+/** It bears the note of a freeze. */
+export function isFrozen(thing: Thing | undefined): boolean {
+  return thing?.object.metadata.annotations?.[HOLD_NOTES.freeze] !== undefined;
+}

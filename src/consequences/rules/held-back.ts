@@ -25,6 +25,8 @@ export interface HeldBack {
   readonly why: string;
   /** Of a volume: the claim through which a pod has its disk. */
   readonly claim?: string;
+  /** The Application whose sync or deletion is stuck, as it was found. */
+  readonly application?: Thing;
   /** Where its Application lives. An app of apps waits for what is on the hub. */
   readonly deployerAt?: Thing['endpoint'];
   /** It is on a cluster that drctl cannot see, so its disk may go. */
@@ -141,6 +143,7 @@ function toBePruned(view: ClusterView): HeldBack[] {
       why,
       byEnds,
       byHealth: true,
+      application,
       deployerAt: application.endpoint,
     };
     return [...going.map((thing) => ({ ...held, thing })), ...unseenBelow(going, held, view)];
@@ -221,6 +224,7 @@ function toBeDeleted(view: ClusterView): HeldBack[] {
         stuck: `the deletion of ${nameOf(application)}`,
         why,
         byEnds: true,
+        application,
         deployerAt: application.endpoint,
       };
       const waiting = going.filter((thing) => !isTerminating(thing));

@@ -6,8 +6,9 @@ import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ObjectEvent, Reaction } from '../rule.ts';
-import { isKind, isLeaving, keyOf, nameOf, type Thing } from '../thing.ts';
+import { isFrozen, isKind, isLeaving, keyOf, nameOf, type Thing } from '../thing.ts';
 import { isCompared } from './argocd-comparison.ts';
+import { cascades } from './argocd-deletions.ts';
 import { DEPLOYERS } from './argocd-resources.ts';
 import { fluxWritersAfter } from './flux.ts';
 import { isFluxDeployer } from './flux-resources.ts';
@@ -125,10 +126,32 @@ function mayHeal(was: Thing, { object }: Thing): boolean {
 
 /** A deletion waits for a claim that only a pod still keeps, or for that pod. */
 export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
-  return askedAbout(
-    heldBackIn(view).filter(({ byEnds }) => byEnds),
-    workload,
+  const held = heldBackIn(view).filter(({ byEnds }) => byEnds);
+  return askedAbout(isKind(workload, 'argoproj.io', 'Application') ? waitingFor(workload, held, view) : held, workload);
+}
+
+/**
+ * Only an Application above it waits for another one to go, and only while its own deletion or sync goes on. A freeze ends these from the top
+ * down. A question about that would leave the deletion running.
+ */
+function waitingFor(child: Thing, held: readonly HeldBack[], view: ClusterView): HeldBack[] {
+  const waits = (found: Thing): boolean => {
+    const parent = view.find(found);
+    if (!parent || keyOf(parent) === keyOf(child) || !goesOn(parent)) return false;
+    return allBelow([parent], view).some((one) => keyOf(one) === keyOf(child));
+  };
+  return [...Map.groupBy(held, ({ application }) => application)].flatMap(([application, all]) =>
+    !application || waits(application) ? all : [],
   );
+}
+
+function goesOn(application: Thing): boolean {
+  if (isLeaving(application)) return cascades(application);
+  const { spec, operation, status, metadata } = application.object;
+  const isEnded = operation === undefined || textAt(status, 'operationState', 'phase') === 'Terminating';
+  // a set with RollingSync starts the syncs of its Applications itself
+  const isOfSet = (metadata.ownerReferences ?? []).length > 0 && !isFrozen(application);
+  return isJsonObject(fieldOf(spec, 'syncPolicy', 'automated')) || !isEnded || isOfSet;
 }
 
 function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {

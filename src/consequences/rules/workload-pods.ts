@@ -1,17 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { kubeWriteOf } from '../../changes/index.ts';
+import { runsProgram } from '../../inventory/argocd-programs.ts';
 import { fieldOf, numberAt, textAt } from '../../inventory/fields.ts';
 import { claimNamesIn, ownsClaim, podFactsOf, setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
-import { isKind, nameOf, type Thing } from '../thing.ts';
+import { isFrozen, isKind, nameOf, type Thing } from '../thing.ts';
 import { afterDeployerStart } from './deployed-jobs.ts';
 import { heldBackIn } from './held-back.ts';
 import { claimsBeingDeleted } from './kept-by-pods.ts';
 import { afterPreemption } from './new-pods.ts';
 import { afterClaimIsBack, afterJobStart, mayStartJob } from './one-time-jobs.ts';
 import { afterFlux, afterPodsEnd, afterStall, mayEndStall } from './stalled.ts';
+import { keepsData } from './started.ts';
 import { hasMemberWith, membersOf } from './stateful-set-claims.ts';
 
 const WORKLOADS = new Set(['Node', 'Pod', 'StatefulSet', 'Deployment', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']);
@@ -36,11 +38,16 @@ export const workloadPods: ConsequenceRule = {
     mayEndStall(change) ||
     mayStartJob(change) ||
     (WORKLOADS.has(change.object.kind) && change.before !== null && mayEndPods(change)),
-  react: (event, view) =>
-    [afterEnd, afterStall, afterFlux, afterPreemption, afterJobStart, afterClaimIsBack, afterDeployerStart].flatMap(
-      (after) => after(event, view),
-    ),
+  react: (event, view) => (isFreezing(event) ? [] : AFTER.flatMap((after) => after(event, view))),
 };
+
+const AFTER = [afterEnd, afterStall, afterFlux, afterPreemption, afterJobStart, afterClaimIsBack, afterDeployerStart];
+
+/** A freeze stops a controller of Argo CD. Its pods have no claims, and a question would leave running the deletions that the freeze is to end. */
+function isFreezing({ was, is }: ObjectEvent): boolean {
+  if (!was || !is || isFrozen(was) || !isFrozen(is) || membersOf(is) > 0 || keepsData(is)) return false;
+  return ['applicationset-controller', 'application-controller'].some((one) => runsProgram(is.object, one));
+}
 
 function afterEnd({ was, is }: ObjectEvent, view: ClusterView): Reaction[] {
   if (!was && is) return adoptedBy(is, view);
