@@ -95,3 +95,35 @@ test('a sync of a parent that drctl has frozen asks too', () => {
   const found = after([root, child], patching(root, { operation: { sync: {} } }));
   expect(found.filter((one) => one.includes('shop-us:'))).toEqual(ASKS);
 });
+
+test.each([
+  [
+    'deploys to another cluster',
+    ELSEWHERE,
+    'Deployment',
+    'OutOfSync',
+    ['Application shop-x (deploys to https://us.example)'],
+  ],
+  ['has a database in the cloud', HERE, 'Instance', 'OutOfSync', ['Instance orders']],
+  ['has only a program here', HERE, 'Deployment', 'OutOfSync', []],
+  ['deploys to another cluster, and the set is as in Git', ELSEWHERE, 'Deployment', 'Synced', []],
+])('a parent that is unfrozen writes a set whose Application %s', (_, server, kind, status, expected) => {
+  const root = make('argoproj.io/v1alpha1 Application argocd/root', {
+    annotations: { 'drctl/freeze': '{}' },
+    spec: specOf(HERE),
+    status: {
+      resources: [{ group: 'argoproj.io', kind: 'ApplicationSet', namespace: 'argocd', name: 'shop', status }],
+    },
+  });
+  const set = make('argoproj.io/v1alpha1 ApplicationSet argocd/shop', { spec: {} });
+  const group = kind === 'Instance' ? 'rds.aws.upbound.io' : 'apps';
+  const child = make('argoproj.io/v1alpha1 Application argocd/shop-x', {
+    owners: [set],
+    finalizers: ['resources-finalizer.argocd.argoproj.io'],
+    spec: specOf(server, { automated: {} }),
+    status: { resources: [{ group, version: 'v1', kind, name: 'orders' }] },
+  });
+  const on = { metadata: { annotations: { 'drctl/freeze': null } }, spec: { syncPolicy: { automated: {} } } };
+  const found = after([root, set, child], patching(root, on)).filter((one) => /shop-x \(|orders/.test(one));
+  expect(found).toEqual(expected.map((one) => `${one}: unknown, maybe`));
+});

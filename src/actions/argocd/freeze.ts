@@ -25,7 +25,14 @@ import { waitFor } from './freeze-waits.ts';
 import { type Pause, pauseFor, staleNoteItem, WAITS_FOR_PAUSE } from './circle.ts';
 import { evidenceOf, frozenText } from './freeze-evidence.ts';
 import { BY_LABEL, deployerMarksOf, writerMarkOf } from './parents.ts';
-import { cascadesLeft, goneAfterwards, deleterAbove, goesOn, waitingItem } from './order-of-deletions.ts';
+import {
+  cascadesLeft,
+  deletedElsewhere,
+  goneAfterwards,
+  deleterAbove,
+  goesOn,
+  waitingItem,
+} from './order-of-deletions.ts';
 import { hookDoubts, isLeftRunning, syncsLeft } from './serving-hooks.ts';
 import {
   type Doubt,
@@ -138,7 +145,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
   const none = isNone && only === undefined && nothingMeant(given, survey, elsewhere, situation);
-  if (none) return { ...none, ...mindOf(strays, none.mind) };
+  if (none) return { ...none, ...mindOf(deletedElsewhere(survey), strays, none.mind) };
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
@@ -158,6 +165,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
       guards: doubts.flatMap(({ guards }) => guards),
       foreseen: wanted.flatMap(({ changes }) => changes),
       afterYes: wanted,
+      ...mindOf(deletedElsewhere(survey)),
       evidence,
     };
   if (wanted.length === 0)
@@ -166,6 +174,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
       because: frozenText(survey),
       ...syncsMeanwhile(applications, situation),
       ...mindOf(
+        deletedElsewhere(survey),
         strays,
         syncsLeft(applications),
         strangersLeft(elsewhere).mind,
@@ -184,7 +193,12 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
     effect: 'changes',
     items: wanted,
     ...activeAmong(wanted, survey, asks ? `; then it asks: ${asked}` : ''),
-    ...mindOf(goneAfterwards(applications), operatedAgain(sets && survey.sets ? [survey.sets] : []), asks),
+    ...mindOf(
+      deletedElsewhere(survey),
+      goneAfterwards(applications),
+      operatedAgain(sets && survey.sets ? [survey.sets] : []),
+      asks,
+    ),
     evidence,
   };
 }

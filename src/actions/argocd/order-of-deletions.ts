@@ -1,8 +1,9 @@
+import { clusterLabelOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import type { Planned, Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { hookDoubts, isLeftRunning } from './serving-hooks.ts';
-import type { ApplicationFacts } from './survey.ts';
+import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 
 /**
  * Whether it deletes or syncs wave by wave, and so may be waiting for an Application below it.
@@ -43,6 +44,17 @@ export function goneAfterwards(applications: readonly ApplicationFacts[]): strin
   return names.length === 0
     ? undefined
     : `Application ${names.join(', ')} is being deleted, and is gone after this step. What it has deployed stays. Make it again after the recovery`;
+}
+
+/** The deletion of a parent may have reached the Applications of other clusters. The freeze leaves those alone. */
+export function deletedElsewhere({ all, applications }: ArgoSurvey): string | undefined {
+  const meant = new Set(applications.map(({ name }) => name));
+  const [first, ...more] = all.filter(
+    (one) => one.terminating && one.cascades && one.cluster !== 'own' && !meant.has(one.name),
+  );
+  if (!first) return undefined;
+  const others = more.length > 0 ? ` (and ${more.length} more)` : '';
+  return `Application ${first.name}${others} is BEING DELETED, with all that it has deployed to ${clusterLabelOf(first.to)}. If that is another cluster, this run does not stop it. Tell its owner at once, or run protect-data with a target for it`;
 }
 
 /** A freeze finds no Application, because it has ended their deletions. Undefined where it has ended none, or one that it has stopped runs again. */

@@ -172,7 +172,7 @@ export function childElsewhereText({ applications, all }: ArgoSurvey): string | 
 }
 
 function makesText({ name, missingBelow: [child = '', ...more] }: ApplicationFacts): string {
-  return `Application ${name} would make ${child}${more.length > 0 ? ` and ${more.length} more` : ''} again`;
+  return `Application ${name} would write ${child}${more.length > 0 ? ` and ${more.length} more` : ''}, which is missing or differs from Git`;
 }
 
 /** Who has stopped another Application with the same cluster and namespace. Parents of all clusters deploy to the hub, so that place says nothing. */

@@ -22,7 +22,7 @@ import { mayStart, startsArgocd } from './started.ts';
 import { forces, hooksRunningFor, isKept, managedBy, optionsOf, orphansIn, reactionOf } from './argocd-resources.ts';
 import { forcedForArgocd } from './forced-by-mark.ts';
 import { goesByLabel, marks, isAnnotatedFor, isLabelledFor, isTrackedFor } from './argocd-tracking.ts';
-import { deletedForOthers, startedByParent } from './argocd-other-clusters.ts';
+import { deletedForOthers, droppedBySets, startedByParent } from './argocd-other-clusters.ts';
 import { ownerless } from './argocd-ownerless.ts';
 import { outsideOf } from './outside-data.ts';
 import { followUnread, listedBy } from './unread-objects.ts';
@@ -176,9 +176,8 @@ function deleted(application: Thing, view: ClusterView): Reaction[] {
 
 /** All of them: a lesser consequence must not hide a loss. */
 function writtenTo({ was }: ObjectEvent, is: Thing, view: ClusterView): Reaction[] {
-  return [replacedByForce, confirmed, prunedAfter, prunedBelow, startedByParent, healed, exposed, ended].flatMap(
-    (one) => one(was, is, view),
-  );
+  const rules = [replacedByForce, confirmed, prunedAfter, prunedBelow, startedByParent, droppedBySets];
+  return [...rules, healed, exposed, ended].flatMap((one) => one(was, is, view));
 }
 
 /** A sync that is ended leaves no hook running (fact 54). */

@@ -1,12 +1,12 @@
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
-import { nameOf, type Thing } from '../thing.ts';
+import { isFrozen, nameOf, type Thing } from '../thing.ts';
 import { syncs } from './argocd-comparison.ts';
 import { cascades } from './argocd-deletions.ts';
 import { certaintyOf, destinationOf } from './argocd-destinations.ts';
+import { outsideOf } from './outside-data.ts';
 
 /**
  * A person is asked before an Application of another cluster is deleted, whether it has data or not. A parent or an ApplicationSet may
@@ -55,22 +55,54 @@ export function switchedOnForOthers(
 
 /** The sync of a parent gives each child that differs the policy that Git has, and so on downwards. */
 export function startedByParent(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
-  if (!was || !syncs(is)) return [];
-  const isAsked = fieldOf(is.object, 'operation') !== undefined && fieldOf(was.object, 'operation') === undefined;
-  if (!isAsked && (syncs(was) || endsFreeze(was, is))) return [];
-  const applications = view.ofKind('argoproj.io', 'Application').filter(({ endpoint }) => endpoint === is.endpoint);
-  const byName = new Map(
-    applications.map((one) => [`${one.object.metadata.namespace ?? ''}/${one.object.metadata.name}`, one]),
+  if (!beginsToSync(was, is) || endsFreeze(was, is)) return [];
+  return differingBelow(is, view)
+    .filter(({ object }) => object.kind === 'Application')
+    .flatMap((child) => switchedOnForOthers(child, is, offText(child), view));
+}
+
+/**
+ * The sync of a parent writes each ApplicationSet that differs from Git, and the set may then drop any of its Applications. Their claims
+ * are asked about by the rule of deployers. Policy Retain helps neither another cluster nor data that is on no claim.
+ */
+export function droppedBySets(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
+  if (!beginsToSync(was, is)) return [];
+  return differingBelow(is, view)
+    .filter(({ object }) => object.kind === 'ApplicationSet')
+    .flatMap((set) =>
+      view.ownedBy(set.object.metadata.uid).flatMap((child) => {
+        const why = `${nameOf(set)} differs from Git. Once ${nameOf(is)} has written it, it may delete ${nameOf(child)}`;
+        return [
+          ...deletedForOthers(child, view).map((one) => ({ ...one, through: `${why}, and ${one.through}` })),
+          ...(cascades(child) ? outsideOf(child, 'all', `${why}, with all that this has deployed`) : []),
+        ];
+      }),
+    );
+}
+
+function beginsToSync(was: Thing | undefined, is: Thing): boolean {
+  if (!was || !syncs(is)) return false;
+  return (
+    !syncs(was) || (fieldOf(is.object, 'operation') !== undefined && fieldOf(was.object, 'operation') === undefined)
   );
-  const reached = new Set([is]);
+}
+
+/** The Applications and ApplicationSets that differ from the Git of this parent, and those that differ below them. */
+function differingBelow(parent: Thing, view: ClusterView): Thing[] {
+  const all = ['Application', 'ApplicationSet']
+    .flatMap((kind) => view.ofKind('argoproj.io', kind))
+    .filter(({ endpoint }) => endpoint === parent.endpoint);
+  const byName = new Map(
+    all.map((one) => [`${one.object.kind}/${one.object.metadata.namespace ?? ''}/${one.object.metadata.name}`, one]),
+  );
+  const reached = new Set([parent]);
   // a Set also gives what is added while it is read
   for (const { object } of reached)
-    for (const one of listAt(object, 'status', 'resources')) {
-      const child = byName.get(`${textAt(one, 'namespace') ?? ''}/${textAt(one, 'name') ?? ''}`);
-      const differs = textAt(one, 'kind') === 'Application' && textAt(one, 'status') !== 'Synced';
-      if (child && differs && fieldOf(one, 'requiresPruning') !== true) reached.add(child);
+    for (const one of object.kind === 'Application' ? listAt(object, 'status', 'resources') : []) {
+      const child = byName.get(['kind', 'namespace', 'name'].map((field) => textAt(one, field) ?? '').join('/'));
+      if (child && textAt(one, 'status') !== 'Synced' && fieldOf(one, 'requiresPruning') !== true) reached.add(child);
     }
-  return [...reached].slice(1).flatMap((child) => switchedOnForOthers(child, is, offText(child), view));
+  return [...reached].slice(1);
 }
 
 function offText({ object }: Thing): string | undefined {
@@ -80,6 +112,5 @@ function offText({ object }: Thing): string | undefined {
 
 /** The Change removes the note of a freeze. Only the unfreeze and the undo of a freeze do that, and they ask about other clusters by themselves. */
 export function endsFreeze(was: Thing | undefined, is: Thing | undefined): boolean {
-  const [before, after] = [was, is].map((one) => one?.object.metadata.annotations?.[HOLD_NOTES.freeze]);
-  return before !== undefined && after === undefined;
+  return isFrozen(was) && !isFrozen(is);
 }

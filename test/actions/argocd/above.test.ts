@@ -75,7 +75,7 @@ it('a parent on a hub makes no child again while another cluster is protected', 
   const hub = new Hub(root, app('blog', { server: EAST, parent: 'root' }), app('addons', { server: WEST }));
   await hub.carryOut('freeze', ALL, of('east'));
   const warned = await hub.plan('unfreeze', ALL, of('east'));
-  expect([warned.effect, noteOf(warned)]).toEqual(['changes', expect.stringContaining('would make west-shop again')]);
+  expect([warned.effect, noteOf(warned)]).toEqual(['changes', expect.stringContaining('would write west-shop')]);
   await hub.carryOut('freeze', ALL, of('west'));
   expect(guardsOf(await hub.plan('unfreeze', ALL, of('east')))).toMatchObject([
     { name: 'child-elsewhere', object: 'root' },
@@ -179,6 +179,15 @@ it.each(['StatefulSet', 'Deployment', 'PersistentVolumeClaim', 'Cluster'])(
     expect(hub.find('billing')).toMatchObject({ status: { operationState: { phase: 'Running' } } });
   },
 );
+
+it('warns of an Application of another cluster that is being deleted, before and after its changes', async () => {
+  const going = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['resources-finalizer.argocd.argoproj.io'] };
+  const hub = new Hub(marked(app('west', { server: WEST }), going), app('shop', { server: EAST }));
+  const warning = 'Application west is BEING DELETED';
+  expect(noteOf(await hub.plan('freeze', ALL, of('east')))).toContain(warning);
+  expect(noteOf(await hub.carryOut('freeze', ALL, of('east')))).toContain(warning);
+  expect(hub.find('west')).toMatchObject({ metadata: going });
+});
 
 it('ends a sync that waits for a Job', async () => {
   const planned = await new Hub(hanging('Job')).plan('freeze', ALL, of('east'));
