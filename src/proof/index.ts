@@ -207,11 +207,9 @@ async function claimsIn(
   const { strays, unnamed } = await leftBehind({ endpoint, namespace }, volumes, recovered, world);
   const owned = withOwners(volumes, strays);
   const named = new Set(claims.map(({ volumeName }) => volumeName));
-  const ids = owned.flatMap(({ name, claim, handle }) =>
-    claim?.namespace === namespace || named.has(name) ? (ec2VolumeIdOf(handle) ?? []) : [],
-  );
+  const here = owned.filter(({ name, claim }) => claim?.namespace === namespace || named.has(name));
   const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
-  const cloud = await disksOf([...new Set(ids)], world);
+  const cloud = await disksOf([...new Set(here.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []))], world);
   const direct = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
   const sources = await firstSources(direct, world.cloud, since);
   const [from, mounted] = [since ?? began, new Set(pods.flatMap((pod) => pod.claims))];
@@ -266,14 +264,14 @@ async function claimsIn(
   const gone = [...vanishedFindings(own, place, givenUp), ...unmadeFindings(place, givenUp, pods)];
   const stuck = [...splitFindings(namespace, pods, volumes, cloud), ...unattachedFindings(pods, place, cloud)];
   const waiting = [...stuck, ...unmountedFindings(pods, place, cloud, since)];
-  const ofPods = recovered.onlyData ? [] : [...waiting, ...idleDatabaseFindings(said.operated, place, pods, from)];
+  const later = laterMemberFindings({ ...place, cloud }, said, pods, from);
+  const ofPods = recovered.onlyData ? [] : [waiting, later, idleDatabaseFindings(said.operated, place, pods, from)];
   const idle = said.unscaled.flatMap((set) => idleSetFindings(set, place, pods, from, chosen));
-  const later = recovered.onlyData ? [] : laterMemberFindings({ ...place, cloud }, said, pods, from);
   const refused = await patroniFindings(said, left, from, kube);
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
   const tagged = oldTagFindings(namespace, cloud ?? [], lost);
-  return [gone, missing, harmed, copied, ofPods, idle, later, refused, stand, crossed, tagged].flat();
+  return [gone, missing, harmed, copied, ...ofPods, idle, refused, stand, crossed, tagged].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -237,10 +237,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const left = isWhole(given) ? unclaimedIn(seen, inUse) : [];
   const asked = blockedByTemplate(left, seen.manifests, given.namespace, situation);
   if (asked) return asked;
-  const unclaimed = unclaimedText(left, given.namespace);
+  const { mind: unclaimed } = mindOf(unclaimedText(left, given.namespace), seen.released);
   const policy = otherPolicyText(rebuiltAmong(seen.manifests, seen.survey.volumes));
   const loss = passedLoss(options, seen.survey, situation);
-  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, seen.released, policy) };
+  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, policy) };
   // also where somebody else has made the PersistentVolumes and the claims
   const alive = options.length > 0 ? blockedByLife(seen.used, situation) : undefined;
   if (alive) return alive;
@@ -274,7 +274,6 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
       untriedText(seen.databases),
       moved,
       unclaimed,
-      seen.released,
       unseenText(found),
       otherPolicyText(found.map(({ bare }) => bare.dump)),
       otherDriverText(found, seen.classes),
