@@ -108,9 +108,9 @@ function doing(layOut: LayOut): void {
   });
 }
 
-/** These reads only add a warning, and must hold no step up: a second Velero, ApplicationSets of other namespaces, a Velero without pods. */
+/** These reads only add a warning, and must hold no step up: a second Velero, ApplicationSets of other namespaces, a Velero without pods, the trial of a manifest in another namespace. */
 const ONLY_WARNS =
-  /^\/apis\/velero\.io\/v1\/backupstoragelocations|\/v1alpha1\/applicationsets\?|\/namespaces\/velero\/deployments\?/;
+  /^\/apis\/velero\.io\/v1\/backupstoragelocations|\/v1alpha1\/applicationsets\?|\/namespaces\/velero\/deployments\?|\/namespaces\/default\/.*dryRun=/;
 
 function takingBack(title: string, layOut: LayOut): void {
   it('reversing restores, where there is a way back', async () => {

@@ -156,13 +156,13 @@ test('an undo that stops a program of an Argo CD with other clusters asks, and n
     metadata: { ...metadata, name: 'west' },
     spec,
   };
-  await api.create({ group: 'argoproj.io', version: 'v1alpha1', resource: 'applications' }, far);
   const file = join(place.program.home, 'start.yaml');
   const step =
     '{id: start, uses: kube/scale, with: {kind: Deployment, namespace: argocd, name: argocd-extra, replicas: 1}}';
   writeFileSync(file, `${RUNBOOK.slice(0, RUNBOOK.indexOf('- {id: close'))}- ${step}\n`);
   const ran = await place.run(['run', file, '--target', 'sandbox', '--json', '--yes']);
   assertCode(ran, 0);
+  await api.create({ group: 'argoproj.io', version: 'v1alpha1', resource: 'applications' }, far);
 
   place.forgetAudit();
   const asked = await place.run(['undo', documentOf(ran).run, 'start', '--yes']);

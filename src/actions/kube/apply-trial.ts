@@ -12,19 +12,20 @@ const NOT_OF_MANIFEST = /admission|denied|already allocated|namespace/i;
 
 /**
  * Warns of a manifest that the API server will refuse once its namespace is there. Until then the server does not check it, so the dry
- * run goes to namespace `default`. That is done only for somebody who may make everything there, and never with a Secret.
+ * run goes to namespace `default`. A Secret is not sent there. It ends once the user lacks the right.
  */
 export async function invalidText(
   waiting: readonly { readonly key: string; readonly object: KubeObject }[],
   kube: KubeReader,
 ): Promise<string | undefined> {
-  const tried = waiting.filter(({ object }) => object.kind !== 'Secret');
-  const everything = { verb: 'create', apiVersion: 'v1', kind: '*', resource: '*', namespace: STAND_IN };
-  if (tried.length === 0 || !(await kube.access(everything)).allowed) return undefined;
-  const found = await pLimit(8).map(tried, async ({ key, object }) => {
+  let isRefused = false;
+  const found = await pLimit(4).map(waiting, async ({ key, object }) => {
+    if (isRefused || object.kind === 'Secret') return [];
     const moved = { ...object, metadata: { ...object.metadata, namespace: STAND_IN } };
     const answer = await kube.dryRun({ verb: 'create', object: moved });
-    const isInvalid = 'refused' in answer && INVALID.has(answer.status) && !NOT_OF_MANIFEST.test(answer.refused);
+    if (!('refused' in answer)) return [];
+    isRefused ||= answer.status === 403 && answer.refused.includes(' cannot create resource ');
+    const isInvalid = INVALID.has(answer.status) && !NOT_OF_MANIFEST.test(answer.refused);
     return isInvalid ? [`the API server calls ${key} invalid: ${answer.refused}`] : [];
   });
   const [first, ...more] = found.flat();

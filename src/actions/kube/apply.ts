@@ -56,9 +56,11 @@ async function observe(
   const kube = world.kube(situation.endpoint);
   const open = seen.wanted.filter((one) => isOpen(one, given));
   const shared = await pLimit(8).map(open, async (one) => one.live && sharedWriteOf(one.live, storedOf(one), kube));
+  // a step that names its namespace asks for no right in another one
+  const mayTry = !only && given.namespace === undefined;
   const waiting = open.filter(({ object, served }) => {
     const home = seen.namespaces[object.metadata.namespace ?? ''];
-    return !only && served && home !== undefined && (!home.exists || home.terminating);
+    return mayTry && served && home !== undefined && (!home.exists || home.terminating);
   });
   return { ...seen, shared: shared.filter((one) => one !== undefined), invalid: await invalidText(waiting, kube) };
 }

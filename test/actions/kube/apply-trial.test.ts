@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
 import { kubeApply } from '../../../src/actions/kube/apply.ts';
-import { invalidText } from '../../../src/actions/kube/apply-trial.ts';
 import type { KubeWrite } from '../../../src/ports/read-world.ts';
-import { make } from '../../consequences/objects.ts';
-import { stillWorld } from '../../inventory/still-world.ts';
 import { planIn } from '../planning.ts';
 
 const SHOP = '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}';
@@ -41,8 +38,8 @@ it.each([
   expect((await warningOf([SHOP, named('Service')], refused, status)).mind).toBe('');
 });
 
-it('tries nothing for somebody whose rights end at other namespaces', async () => {
-  const reader = stillWorld({ dryRun: () => Promise.reject(new Error('tried')) }).kube('cluster');
-  const kube = { ...reader, access: () => Promise.resolve({ allowed: false, reason: '' }) };
-  expect(await invalidText([{ key: 'web', object: make('v1 Service shop/web') }], kube)).toBeUndefined();
+it('gives up where the rights of the user end at other namespaces', async () => {
+  const many = Array.from({ length: 20 }, (_, at) => named('Service').replace('web', `web-${at}`));
+  const { mind, tried } = await warningOf([SHOP, ...many], 'User "ann" cannot create resource "services"', 403);
+  expect([mind, tried.length]).toEqual(['', 4]);
 });
