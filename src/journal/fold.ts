@@ -65,6 +65,7 @@ interface AskedQuestion {
   readonly seq: number;
   /** Its place among the questions of the run, `4`, or among its to-dos, `T2`. It keeps it when it is asked again. */
   readonly number: string;
+  readonly plan?: Digest;
 }
 
 export interface AnsweredQuestion {
@@ -79,6 +80,8 @@ export interface AnsweredQuestion {
   readonly text: string;
   /** The blob of planned steps that a yes covers. */
   readonly plan?: Digest;
+  /** The blob that its question has shown. An answer from another terminal names none itself. */
+  readonly shown?: Digest;
   /** Its step has begun anew since: only the report still tells of it. */
   readonly isVoid?: true;
 }
@@ -166,13 +169,14 @@ function foldLine(draft: Draft, line: JournalLine): Draft {
       return { ...draft, proof: { at: line.at, findings: event.findings } };
     case 'question.asked': {
       const numbers = numberedWith(draft.numbers, event.question);
-      const since = draft.openQuestions.find(({ question }) => question.id === event.question.id)?.since ?? line.at;
+      const since = draft.openQuestions.find((one) => one.question.id === event.question.id)?.since ?? line.at;
+      const { question, plan } = event;
       return {
         ...draft,
         numbers,
         openQuestions: [
-          ...draft.openQuestions.filter(({ question }) => !isReplaced(question, event.question)),
-          { question: event.question, at: line.at, since, seq: line.seq, number: numbers[event.question.id] ?? '' },
+          ...draft.openQuestions.filter((one) => !isReplaced(one.question, question)),
+          { question, at: line.at, since, seq: line.seq, number: numbers[question.id] ?? '', ...(plan && { plan }) },
         ],
       };
     }
@@ -254,6 +258,7 @@ function foldAnswer(
     text: asked?.question.text ?? '',
     ...(event.step !== undefined && { step: event.step }),
     ...(event.plan && { plan: event.plan }),
+    ...(asked?.plan && { shown: asked.plan }),
   };
   const exception = exceptionOf(answered);
   const { step } = event;

@@ -60,7 +60,8 @@ export type JournalEvent =
   | { readonly type: 'run.ended'; readonly outcome: Outcome; readonly because: string; readonly ahead?: number }
   /** The last look at what the run was to bring back, the worst first. */
   | { readonly type: 'run.proved'; readonly findings: readonly Finding[] }
-  | { readonly type: 'question.asked'; readonly question: Question }
+  /** `plan`: the blob of planned steps that the question shows. */
+  | { readonly type: 'question.asked'; readonly question: Question; readonly plan?: Digest }
   | {
       readonly type: 'question.answered';
       readonly id: string;

@@ -11,7 +11,7 @@ import type { Surroundings } from './card.ts';
 import type { Drain } from '../drain.ts';
 import { type Ask, questionOf } from './question.ts';
 import type { Recorder } from '../performing/recorder.ts';
-import { standingAnswer } from './standing-answers.ts';
+import { standingAnswer, yesToEarlierPlan } from './standing-answers.ts';
 
 /** What answers without a person: flags on the command line, the scenario of a drill. Undefined: a person must. */
 export type Standing = (question: Question) => Answer | undefined;
@@ -72,6 +72,13 @@ export class Asker {
   async ask(ask: Ask): Promise<Answer | undefined> {
     const { approvals, recorder } = this.#with;
     const question = questionOf(ask, this.#with);
+    const earlier = ask.takesEarlierYes ? yesToEarlierPlan(question, this.#with) : undefined;
+    if (earlier) {
+      // the resume has loaded what that question showed, and only that is approved
+      const because = `the plan has changed since ${earlier.answer.by} said yes. drctl does what was approved, and asks about the rest at its step`;
+      this.#with.host.tell({ code: 'warning', level: 'warning', data: { because } });
+      return earlier.answer;
+    }
     const plan = ask.approves && (await approvals.put(ask.approves));
     const answer = await this.#answerTo(question, ask, plan);
     if (ask.approves && answer && APPROVING.has(answer.value)) approvals.accept(ask.approves, recorder.seq);
@@ -157,7 +164,7 @@ export class Asker {
   async #enter(question: Question, ask: Ask, plan: Digest | undefined): Promise<Answer | undefined> {
     const { recorder, drain } = this.#with;
     if (drain.active) return undefined;
-    await recorder.record({ type: 'question.asked', question });
+    await recorder.record({ type: 'question.asked', question, ...(plan !== undefined && { plan }) });
     // Consent was given before anybody was asked: it does not wait for the question on screen.
     const consented = this.#with.standing(question);
     const judged = consented && judge(question, consented);

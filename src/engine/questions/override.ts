@@ -79,7 +79,10 @@ export function wordOn(guards: readonly Guard[]): JsonObject {
 }
 
 /** What to type about a blocked step; the flags of `resume` with the run before them. */
-export function nextText({ next = [], guards = [] }: Pick<PlannedStep, 'next' | 'guards'>, run: string): string {
+export function nextText(
+  { next = [], guards = [], afterYes = [] }: Pick<PlannedStep, 'next' | 'guards' | 'afterYes'>,
+  run: string,
+): string {
   const resume = `drctl resume ${shortRun(run)}`;
   const lines = next.map((one) => `Next: ${one.replace(/(^|: )--(?!alongside)/, `$1${resume} --`)}`);
   const never = guards.filter((one) => !one.overridable).map(guardLabel);
@@ -91,7 +94,8 @@ export function nextText({ next = [], guards = [] }: Pick<PlannedStep, 'next' | 
     const means = meanings
       .map(([text, own]) => (meanings.length > 1 ? `${text} (${own.map(guardLabel).join(', ')})` : text))
       .join('. ');
-    const when = isAsked(guards) ? 'Without a terminal, this says yes' : means;
+    const then = afterYes.length > 0 ? '. drctl may then ask about the changes that follow' : '';
+    const when = isAsked(guards) ? `Without a terminal, this says yes${then}` : means;
     lines.push(`${when}: ${resume} ${flags} --because "…"`);
   }
   return lines.map((line) => `\n${line}`).join('');

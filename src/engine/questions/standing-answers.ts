@@ -51,6 +51,22 @@ export function stands(
   return fresh && (answered.answer.via === 'inbox' || answered.answer.by === operator);
 }
 
+/**
+ * A yes from another terminal to this question as it was then, on which nothing has acted yet. A deletion changes the plan all the time. To ask
+ * again would leave the approved volumes unprotected, perhaps after each answer. After an edit of the runbook, a person must read the plan again.
+ */
+export function yesToEarlierPlan(
+  { kind, subject }: Question,
+  now: Who & { readonly recorder: Pick<Recorder, 'state'> },
+): AnsweredQuestion | undefined {
+  const { state } = now.recorder;
+  const last = state.answers.findLast((one) => one.step === undefined && one.kind === kind);
+  if (last?.answer.value !== 'yes' || last.answer.via !== 'inbox' || last.shown === undefined) return undefined;
+  const isEdited = state.answers.some((one) => one.seq > last.seq && one.kind === 'definition');
+  const isUnused = !state.actedSince(last.seq) && last.subject !== subject;
+  return isUnused && !isEdited && stands(last, state, now) ? last : undefined;
+}
+
 export function isOfEditedStep({ step, seq }: AnsweredQuestion, state: Pick<RunState, 'opened' | 'replaced'>): boolean {
   return step !== undefined && isEditedSince(state, baseOf(step), seq);
 }

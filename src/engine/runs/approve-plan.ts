@@ -49,7 +49,7 @@ export async function approvePlan(
 /** `moved`: the plan as it is now, where the one that was reviewed is another. */
 function planQuestion(
   plan: Plan,
-  context: Pick<RunContext, 'target' | 'runbook' | 'recorder' | 'skip'>,
+  context: Pick<RunContext, 'target' | 'runbook' | 'recorder' | 'skip' | 'skipNow'>,
   moved: Plan | undefined,
   outlook: Outlook,
 ): Ask {
@@ -63,6 +63,7 @@ function planQuestion(
     text: `${notYet(outlook)}${leftOutText(context.skip)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
     card: planCard(plan, context.target.name, differences),
     approves: plan.phases,
+    takesEarlierYes: Object.keys(context.skipNow ?? {}).length === 0,
   };
 }
 

@@ -171,7 +171,7 @@ function refuseEnded(run: string, state: RunState): void {
 function approvedPlans(state: RunState, request: ResumeRequest): { plan: Digest; seq: number }[] {
   return state.answers
     .filter((one) => APPROVING.has(one.answer.value) && stands(one, state, request))
-    .flatMap((one) => (one.plan ? [{ plan: one.plan, seq: one.seq }] : []));
+    .flatMap(({ shown, plan = shown, seq }) => (plan ? [{ plan, seq }] : []));
 }
 
 /**

@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { Bench, runbookOf } from './world/bench.ts';
+import { answers } from './world/host.ts';
+
+const NOBODY = { script: answers({ confirm: 'nobody', moved: 'nobody' }) };
+
+/** The run has paused at its first question, and somebody has said yes from another terminal, as `drctl answer` writes it. */
+async function answered(): Promise<Bench> {
+  const bench = new Bench(
+    runbookOf({
+      p: {
+        keep: { with: { boxes: { a: 'on', b: 'on' } } },
+        later: { with: { boxes: { c: 'on' }, risk: 'disruptive' } },
+      },
+    }),
+  );
+  for (const box of ['a', 'b']) bench.world.set(box, {});
+  bench.world.set('c', { first: 'on' });
+  await bench.run(NOBODY);
+  const [{ question } = { question: undefined }] = bench.state().openQuestions;
+  const { driver } = bench.request({ account: 'bob' });
+  const journal = await bench.store().take('run-1', driver, { takeOver: false });
+  const answer = { value: 'yes', by: 'bob', via: 'inbox' } as const;
+  await journal.append([{ type: 'question.answered', id: question!.id, subject: question!.subject, answer }]);
+  await journal.release();
+  return bench;
+}
+
+const isOn = (bench: Bench, box: string): boolean => bench.world.boxes.get(box)?.fields['first'] === 'on';
+
+it('a yes from another terminal still counts where less is left to do', async () => {
+  const bench = await answered();
+  bench.world.set('a', { first: 'on' });
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'done' });
+  expect(isOn(bench, 'b')).toBe(true);
+  expect(JSON.stringify(bench.host.codes('warning'))).toContain('the plan has changed since bob said yes');
+});
+
+it('it covers only what its question has shown', async () => {
+  const bench = await answered();
+  bench.world.set('c', { first: 'off' });
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
+  expect(['a', 'b', 'c'].map((box) => isOn(bench, box))).toEqual([true, true, false]);
+});
+
+it('it does not count for another plan after thirty minutes', async () => {
+  const bench = await answered();
+  bench.world.set('a', { first: 'on' });
+  await bench.clock.sleep(31 * 60_000);
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
+  expect(isOn(bench, 'b')).toBe(false);
+});
+
+it('nor where the resume leaves a step out', async () => {
+  const bench = await answered();
+  bench.world.set('a', { first: 'on' });
+  expect(await bench.resume({ ...NOBODY, skip: { later: 'not now' } })).toMatchObject({ exit: 'paused' });
+  expect(isOn(bench, 'b')).toBe(false);
+});
