@@ -26,7 +26,9 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
     ...['drctl', 'run', 'protect-data', '--target', left.name],
     ...['--param', `namespace=${typeof namespace === 'string' ? namespace : 'NAMESPACE'}`],
     ...(failed === 'argocd' ? ['--param', 'argocd=false'] : []),
-    ...(left.aws ? [] : ['--skip', 'hold', '--because', 'AWS cannot be reached']),
+    ...(left.aws
+      ? []
+      : ['--skip', 'hold', '--because', target.aws ? 'AWS cannot be reached' : 'the target has no region']),
   ];
   const nextSteps = [
     ...error.nextSteps,

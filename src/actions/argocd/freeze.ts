@@ -28,6 +28,8 @@ import { BY_LABEL, deployerMarksOf, writerMarkOf } from './parents.ts';
 import {
   cascadesLeft,
   deletedElsewhere,
+  endedDeletions,
+  endedText,
   goneAfterwards,
   deleterAbove,
   goesOn,
@@ -127,7 +129,7 @@ async function observe(
   // another Argo CD of this cluster writes its marks without the namespace
   const names = stopped.flatMap(({ name, objectName, cluster }) => (cluster === 'own' ? [name, objectName] : name));
   const places = stopped.flatMap(({ namespaces }) => namespaces.map(writerMarkOf));
-  const known = new Set([...names.map((name) => `Application ${name}`), ...places]);
+  const known = new Set([...[...names, ...endedDeletions(situation)].map((name) => `Application ${name}`), ...places]);
   return {
     ...(survey && { survey }),
     now: targetTime(world),
@@ -145,7 +147,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
   const none = isNone && only === undefined && nothingMeant(given, survey, elsewhere, situation);
-  if (none) return { ...none, ...mindOf(deletedElsewhere(survey), strays, none.mind) };
+  if (none) return { ...none, ...mindOf(deletedElsewhere(survey), endedText(situation), strays, none.mind) };
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
@@ -175,6 +177,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
       ...syncsMeanwhile(applications, situation),
       ...mindOf(
         deletedElsewhere(survey),
+        endedText(situation),
         strays,
         syncsLeft(applications),
         strangersLeft(elsewhere).mind,

@@ -43,7 +43,7 @@ export function goneAfterwards(applications: readonly ApplicationFacts[]): strin
   const names = applications.filter((one) => one.terminating && one.cascades).map(({ name }) => name);
   return names.length === 0
     ? undefined
-    : `Application ${names.join(', ')} is being deleted, and is gone after this step. What it has deployed stays. Make it again after the recovery`;
+    : `Application ${names.join(', ')} is being deleted, and is gone after this step. What it has deployed stays, unless that is Terminating already. Make it again after the recovery`;
 }
 
 /** The deletion of a parent may have reached the Applications of other clusters. The freeze leaves those alone. */
@@ -57,16 +57,25 @@ export function deletedElsewhere({ all, applications }: ArgoSurvey): string | un
   return `Application ${first.name}${others} is BEING DELETED, with all that it has deployed to ${clusterLabelOf(first.to)}. If that is another cluster, this run does not stop it. Tell its owner at once, or run protect-data with a target for it`;
 }
 
+/** Names of the Applications whose deletions this step has ended. They are gone, and their marks stay on what they had deployed. */
+export function endedDeletions({ done }: Situation): string[] {
+  const ended = (done?.() ?? []).filter(
+    ({ object, after }) => object.kind === 'Application' && fieldOf(after, 'metadata', 'finalizers') !== undefined,
+  );
+  return [...new Set(ended.map(({ object }) => object.name))];
+}
+
+export function endedText(situation: Situation): string | undefined {
+  const names = endedDeletions(situation).join(', ');
+  return names === ''
+    ? undefined
+    : `Application ${names} was being deleted, and is gone. Make it again after the recovery`;
+}
+
 /** A freeze finds no Application, because it has ended their deletions. Undefined where it has ended none, or one that it has stopped runs again. */
-export function allGone(there: readonly ApplicationFacts[], { done }: Situation): Planned | undefined {
-  const changes = (done?.() ?? []).filter(({ object }) => object.kind === 'Application');
-  const ended = changes.filter(({ after }) => fieldOf(after, 'metadata', 'finalizers') !== undefined);
+export function allGone(there: readonly ApplicationFacts[], situation: Situation): Planned | undefined {
+  const [names, changes] = [endedDeletions(situation), situation.done?.() ?? []];
   const runs = there.some(({ acts, uid }) => acts && changes.some(({ object }) => object.uid === uid));
-  if (ended.length === 0 || runs) return undefined;
-  const names = [...new Set(ended.map(({ object }) => object.name))].join(', ');
-  return {
-    effect: 'satisfied',
-    because: `Application ${names} is gone, and deletes nothing more`,
-    mind: `Application ${names} was being deleted, and is gone. Make it again after the recovery`,
-  };
+  if (names.length === 0 || runs) return undefined;
+  return { effect: 'satisfied', because: `Application ${names.join(', ')} is gone, and deletes nothing more` };
 }

@@ -32,7 +32,7 @@ export async function neighboursText(
   if (names[0] === undefined) return deletedText(exposed);
   const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
   const beside = run === undefined ? '' : `. While this run is open, add --alongside ${shortRun(run)} --because "…"`;
-  return `disks of namespace ${names.slice(0, NAMED).join(', ')}${more} are about to be DELETED with their claims. If that is not meant, run keep-volumes for ${names.length > 1 ? 'each' : 'it'} now${beside}`;
+  return `disks of namespace ${names.slice(0, NAMED).join(', ')}${more} are about to be DELETED with their claims, or are gone by now. If that is not meant, run keep-volumes for ${names.length > 1 ? 'each' : 'it'} now${beside}`;
 }
 
 /** A StatefulSet with `whenScaled: Delete` gives the claim to the pod that it is about to delete. The claim of an ephemeral volume has another name. */

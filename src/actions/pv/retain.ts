@@ -99,9 +99,9 @@ export const pvRetain = defineAction<ReadWorld, Input, Seen>({
       lost !== undefined && volumes.length === 0
         ? { effect: 'satisfied', because: 'no volume is left to be kept' }
         : plan(given, seen, situation);
-    return planned.effect === 'blocked'
-      ? planned
-      : { ...planned, ...(lost !== undefined && { lost }), ...mindOf(seen.neighbours, planned.mind) };
+    // people name the namespace that died first, and this step is then blocked
+    const warned = { ...planned, ...mindOf(seen.neighbours, planned.mind) };
+    return warned.effect === 'blocked' ? warned : { ...warned, ...(lost !== undefined && { lost }) };
   },
 });
 

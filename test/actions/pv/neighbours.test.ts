@@ -24,6 +24,12 @@ it.each([
   },
 );
 
+it('names the other namespace also where the given one has lost all its volumes', async () => {
+  const objects = [pvObject({ name: 'other', handle: 'vol-1', policy: 'Delete', phase: 'Released' })];
+  const { effect, mind } = await planIn(pvRetain, { namespace: 'blog' }, { objects });
+  expect([effect, mind]).toEqual(['blocked', expect.stringContaining('disks of namespace shop are about to be')]);
+});
+
 it.each([{ terminating: true }, { phase: 'Failed' }])('a stop at %j first says how to keep the disk', async (state) => {
   const pv = pvObject({ claim: 'blog/old', policy: 'Delete', driver: 'rbd.csi.ceph.com', ...state });
   const input = { namespace: 'shop', claims: ['data'], from: { data: 'blog/old' } };
