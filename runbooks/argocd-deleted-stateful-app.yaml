@@ -139,7 +139,10 @@ phases:
         title: Delete ZooKeeper's new claims, keep their volumes
         uses: pv/set-aside
         timeout: 10m
-        with: { namespace: '${{ params.namespace }}', statefulSets: { zookeeper: { data: 3 } } }
+        with:
+          namespace: '${{ params.namespace }}'
+          statefulSets: { zookeeper: { data: 3 } }
+          manifests: '${{ params.manifests }}'
         gate:
           confirm: type-target
           message: Delete ZooKeeper's new claims, so that its backup can be restored? Their volumes are kept
@@ -408,7 +411,7 @@ phases:
         with:
           objects: [{ apiVersion: v1, kind: ConfigMap, namespace: '${{ params.namespace }}', name: tasks }]
           expect: has(self.data.backlog)
-          means: there is a setting for it
+          means: it has the key "backlog"
         gate:
           choose:
             question: What should happen to the tasks that were missed since the incident start? If you choose "expire", you confirm it once more

@@ -1,3 +1,4 @@
+import { actsByItself, deployerOf } from './deployed.ts';
 import { commandLine, plainName } from '../model/quote.ts';
 import { OPERATORS } from './operators/index.ts';
 import type { KubeObject } from '../ports/read-world.ts';
@@ -16,6 +17,8 @@ export interface SetFacts {
   /** `Delete`: scaling down deletes the claims of the members that go (fact 12). */
   readonly whenScaled?: string;
   readonly annotations: Readonly<Record<string, string>>;
+  /** Argo CD or Flux, by its marks: `Application shop`. */
+  readonly deployer?: string;
   /** Whose it is: an operator's resource, for example. */
   readonly owner?: SetOwner;
 }
@@ -68,7 +71,9 @@ export function belongsTo({ owner }: SetFacts, { kind, name, uid }: Required<Set
 
 export function setFactsOf(set: KubeObject): SetFacts {
   const owner = ownerOfSet(set);
+  const deployer = deployerOf(set);
   return {
+    ...(deployer !== undefined && actsByItself(deployer) && { deployer }),
     name: set.metadata.name,
     uid: set.metadata.uid ?? '',
     replicas: numberAt(set, 'spec', 'replicas') ?? 1,

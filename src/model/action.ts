@@ -28,6 +28,8 @@ export interface Situation extends Told {
   readonly about?: string;
   /** The namespaces for which includes of the runbook have stopped what this step can start. Absent for a step that is itself included. */
   readonly included?: readonly string[];
+  /** The runbook includes one that protects, and so stops the deployers itself. */
+  readonly hasProtection?: true;
   /** The namespaces whose data the steps of the runbook protect or recover. What the run stops is stopped for these too. */
   readonly named?: readonly string[];
   /** Directory that relative paths in `with` start from: that of the runbook file. */
@@ -83,6 +85,8 @@ export type Planned =
       readonly because: string;
       /** What a person should know all the same, as one sentence without a full stop: the last screen says it. */
       readonly mind?: string;
+      /** Its `mind` is about an object that somebody else has stopped. A plan says it behind other steps too. */
+      readonly lasting?: 'name';
       /** What others have done since the step ended, which it cannot undo. A run that looks again warns of each at once. */
       readonly news?: readonly string[];
       /** As for `changes`: it has left something as it is, which an undo would change. */

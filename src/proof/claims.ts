@@ -365,9 +365,9 @@ function stillReserved(claims: readonly ClaimFacts[], { namespace, pvs }: Indexe
   return [...pvs.values()]
     .filter(({ phase, claim }) => phase === 'Available' && claim?.namespace === namespace)
     .filter(({ name, claim }) => (volumeOf.get(claim?.name ?? '') ?? name) !== name)
-    .map(({ name, claim, policy, isFreed }) => ({
+    .map(({ name, claim, policy, isFreed, restoredFrom }) => ({
       state: 'bad',
-      text: `${name} is ${isFreed ? 'free, and was made' : 'still reserved'} for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. ${isFreed ? 'Any new claim may take this one, and write to it' : 'If that claim is made again, it writes to this one'}. Delete the PersistentVolume; its disk stays: ${policy === 'Retain' ? '' : `${retainLine(name)} && `}kubectl delete pv ${name}`,
+      text: `${name} is ${isFreed ? 'free, and was made' : 'still reserved'} for claim ${namespace}/${claim?.name ?? ''}, which is on another volume. ${isFreed ? 'Any new claim may take this one, and write to it' : 'If that claim is made again, it writes to this one'}. ${restoredFrom === undefined ? 'Delete' : `It is from backup ${restoredFrom}, and may have the data that the claim lacks. Only if it is not needed, delete`} the PersistentVolume; its disk stays: ${policy === 'Retain' ? '' : `${retainLine(name)} && `}kubectl delete pv ${name}`,
       look: `kubectl describe pv ${name}`,
     }));
 }

@@ -138,16 +138,32 @@ function plan({ namespace }: Input, { sets, claims, owners }: Seen, { endpoint }
       return { key: `${owner.kind} ${owner.name}`, changes: resumeOwner(owner, endpoint), ready: 1, because, after };
     }),
   );
+  const mind = offText(namespace, sets);
+  const off = mind !== undefined && { mind, lasting: 'name' as const };
   if (items.length === 0)
     return {
       effect: 'satisfied',
+      ...off,
       because: `none of ${sets.map(({ name }) => name).join(', ') || 'the StatefulSets of the manifests'} is stopped by drctl`,
     };
   return {
     effect: 'changes',
     items,
+    ...off,
     because: `${items.map(({ key }) => key).join(', ')} ${items.length === 1 ? 'is' : 'are'} stopped`,
   };
+}
+
+/** People stop writers by hand as first aid. drctl does not know how many pods they had. Of a StatefulSet, `quorum/check` tells. */
+function offText(namespace: string, sets: Seen['sets']): string | undefined {
+  const off = sets.find(({ kind, live }) => {
+    const facts = kind === 'Deployment' && live && setFactsOf(live);
+    return facts && facts.replicas === 0 && notedReplicas(facts) === undefined;
+  });
+  return (
+    off &&
+    `Deployment ${off.name} has 0 replicas, and drctl has not stopped it, so drctl does not start it. At its turn, start it yourself: kubectl -n ${namespace} scale deployment/${off.name} --replicas=COUNT`
+  );
 }
 
 /** What is said of a set that is not there, or that cannot be started yet; nothing of one that drctl has not stopped. */

@@ -1,8 +1,9 @@
 import type { Match } from '../../inventory/match.ts';
 import { isRestored, isYounger } from '../../inventory/new-volumes.ts';
 import { isProvisioned } from '../../inventory/provisioned.ts';
-import type { PodFacts } from '../../inventory/workloads.ts';
+import type { PodFacts, SetFacts } from '../../inventory/workloads.ts';
 import type { Situation } from '../../model/action.ts';
+import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
 import { otherDisks } from '../next.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
@@ -68,4 +69,19 @@ export function stillRunningText(pods: readonly PodFacts[]): string | undefined 
   const which = `pod ${first.name}${more.length === 0 ? '' : ` and ${more.length} more`}`;
   // a plan says this before earlier steps have stopped any of them
   return `Users may write to the old volumes as soon as these are back, through pods that still run then. Running now: ${which}`;
+}
+
+/** A deployer that heals starts a set again that this step has stopped. The run then stops half-way. */
+export function deployedText(
+  sets: readonly SetFacts[],
+  items: readonly Item[],
+  situation: Situation,
+): string | undefined {
+  const stopped = new Set(
+    items.flatMap(({ changes }) => changes.flatMap(({ object }) => (object.kind === 'StatefulSet' ? object.name : []))),
+  );
+  const set = sets.find(({ name, deployer }) => deployer !== undefined && stopped.has(name));
+  return set && !situation.hasProtection
+    ? `${set.deployer ?? ''} deploys StatefulSet ${set.name}, and may start it again while this step needs it stopped. Run protect-data first, if nobody has`
+    : undefined;
 }

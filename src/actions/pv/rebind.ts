@@ -65,7 +65,7 @@ import { earlierUsers } from './earlier-users.ts';
 import { pinnedText } from './pinned-names.ts';
 import { type RebindInput as Input, rebindInput as input } from './rebind-input.ts';
 import { isOnOwnVolume, rebindItem, type NamespaceFacts } from './rebind-item.ts';
-import { boundText, stillRunningText, whyRebind, youngText } from './rebind-texts.ts';
+import { boundText, deployedText, stillRunningText, whyRebind, youngText } from './rebind-texts.ts';
 import { unplacedText } from './unplaced-pods.ts';
 import { isWhole, leftToOthers, wantedClaims } from './wanted-claims.ts';
 import { withoutClaims } from './without-claims.ts';
@@ -319,6 +319,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     primaryText(given.namespace, adopted, seen.running),
     ...seen.databases.flatMap(emptyIn),
     ...seen.databases.map((one) => madeEarlyText(one, renewed)),
+    deployedText(workloads.sets, items, situation),
     stillRunningText(workloads.pods),
     unplacedText(given.namespace, disks, seen.manifests, seen.survey.nodes),
     unlabelledText(matches, seen.manifests),

@@ -12,7 +12,14 @@ export type Verdict =
   | { readonly is: 'gone' | 'restored' }
   /** `on` absent: nothing was made for it yet. */
   | { readonly is: 'new'; readonly live: ClaimFacts; readonly on?: OwnVolume }
-  | { readonly is: 'refused'; readonly because: string; readonly guard?: Guard; readonly survives?: true };
+  | {
+      readonly is: 'refused';
+      readonly because: string;
+      readonly guard?: Guard;
+      readonly survives?: true;
+      /** It is on a volume from before the incident start. */
+      readonly isOld?: true;
+    };
 
 /**
  * Only what is proven to be empty is given up: EC2 shows its volume, and made it after the incident start, from nothing. And only
@@ -31,7 +38,8 @@ export function verdictOf(match: Match, survey: Survey, situation: Situation): V
   // a populator fills a volume that EC2 made from nothing
   if (live.dataSource !== undefined) return { is: 'restored' };
   const because = doubtOf(live, on, survey, impactAt);
-  if (because !== undefined) return { is: 'refused', because };
+  const isOld = on?.cloud !== undefined && !live.terminating && !isNewer(on, { impactAt });
+  if (because !== undefined) return { is: 'refused', because, ...(isOld && { isOld }) };
   const older = olderOf(match, on, survey, impactAt);
   if (older !== undefined) return { is: 'refused', because: older, survives: true };
   const filled = filledGuard(live, on);

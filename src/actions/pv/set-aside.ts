@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { counted } from '../../model/counted.ts';
-import type { OwnVolume } from '../../inventory/candidate.ts';
+import type { ExpectedClaim, OwnVolume } from '../../inventory/candidate.ts';
 import type { ClaimFacts } from '../../inventory/claim.ts';
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
+import { setsOfManifests } from '../../inventory/manifests.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { ownsClaim } from '../../inventory/workloads.ts';
@@ -15,7 +16,7 @@ import { retainAllLine } from '../../model/retain-line.ts';
 import { backOnOldVolumes, SAY_IMPACT } from '../next.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
-import { expectedClaimsOf } from './expected-claims.ts';
+import { claimsIn, expectedClaimsOf } from './expected-claims.ts';
 import {
   addStop,
   newClaimEvidence,
@@ -42,12 +43,18 @@ const input = z
       .record(z.string(), z.record(z.string(), count))
       .default({})
       .describe('Claims of StatefulSets: set, volumeClaimTemplate, how many: {zookeeper: {data: 3}}'),
+    manifests: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('A file or directory: also all other claims that those StatefulSets have there, such as one for a log'),
   })
   .refine((given) => expectedClaimsOf(given, []).length > 0, 'it names no claim');
 
 type Input = z.infer<typeof input>;
 
 interface Seen {
+  readonly expected: readonly ExpectedClaim[];
   readonly survey: Survey;
   readonly workloads: Workloads;
   readonly snapshots: readonly CloudSnapshot[];
@@ -75,6 +82,7 @@ export const pvSetAside = defineAction<ReadWorld, Input, Seen>({
     ...onEitherCluster({ verbs: ['patch'], kinds: ['StatefulSet'], namespaces: [namespace], worst: 'disruptive' }),
     ...ownerScopes(namespace),
   ],
+  manifests: ({ manifests }) => (manifests === undefined ? [] : [manifests]),
   observe,
   plan,
 });
@@ -82,17 +90,25 @@ export const pvSetAside = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
   const { endpoint, cluster } = situation;
   const { namespace } = given;
-  const expected = expectedClaimsOf(given, []);
+  const expected = await expectedBy(given, world, situation);
   const [seen, workloads] = await Promise.all([
     survey(world, { endpoint, cluster, namespace, claims: expected.map(({ name }) => name) }),
     workloadsOf(world, endpoint, namespace),
   ]);
-  const aside = asideOf(judgedOf(given, seen, situation));
+  const aside = asideOf(judgedOf(expected, seen, situation));
   const ids = aside.flatMap(({ on }) => on?.cloud?.id ?? []);
   const leaving = aside.flatMap(({ live }) => (live.terminating ? [] : [live]));
   const refused = await refusedDeletions(leaving, world.kube(endpoint));
   const snapshots = ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids });
-  return { survey: seen, workloads: { ...workloads, refused }, snapshots };
+  return { expected, survey: seen, workloads: { ...workloads, refused }, snapshots };
+}
+
+/** A member that gets only one of its claims back would start with an empty disk beside it. */
+async function expectedBy(given: Input, world: ReadWorld, { baseDir }: Situation): Promise<ExpectedClaim[]> {
+  const { namespace, manifests, statefulSets, claims } = given;
+  const sets = manifests === undefined ? [] : await setsOfManifests(world, manifests, namespace, baseDir);
+  const more = [...sets].flatMap(([name, set]) => (Object.hasOwn(statefulSets, name) ? claimsIn(set, namespace) : []));
+  return expectedClaimsOf({ ...given, claims: [...claims, ...more.map(({ name }) => name)] }, []);
 }
 
 interface Judged {
@@ -107,10 +123,10 @@ interface Aside extends Judged {
 
 const NO_IMPACT = 'what was made since the disaster cannot be told';
 
-function judgedOf(given: Input, seen: Survey, situation: Situation): Judged[] {
+function judgedOf(expected: readonly ExpectedClaim[], seen: Survey, situation: Situation): Judged[] {
   const { impactAt } = situation;
   const when = { newClaims: 'replace' as const, ...(impactAt !== undefined && { impactAt }) };
-  return matchVolumes(seen, expectedClaimsOf(given, []), when).map((match) => {
+  return matchVolumes(seen, expected, when).map((match) => {
     if (match.live && impactAt === undefined) return { match, verdict: { is: 'refused', because: NO_IMPACT } };
     return { match, verdict: verdictOf(match, seen, situation) };
   });
@@ -120,8 +136,8 @@ function asideOf(judged: readonly Judged[]): Aside[] {
   return judged.flatMap((one) => (one.verdict.is === 'new' ? [{ ...one, ...one.verdict }] : []));
 }
 
-function plan(given: Input, { survey, workloads, snapshots }: Seen, situation: Situation): Planned {
-  const judged = judgedOf(given, survey, situation);
+function plan(given: Input, { expected, survey, workloads, snapshots }: Seen, situation: Situation): Planned {
+  const judged = judgedOf(expected, survey, situation);
   const refusals = judged.flatMap((one) => refusalsOf(one, workloads));
   if (refusals.length > 0) return blocked(refusals, judged, nextOf(judged, workloads, situation));
   const aside = asideOf(judged);
@@ -199,7 +215,7 @@ function blocked(refusals: readonly string[][], judged: readonly Judged[], next:
     because: `${first.join(': ')}${more}`,
     next,
     // no step takes an old volume away, so the plan says it before anything is stopped
-    ...(hasSurvivor(judged) && { lasting: true }),
+    ...((hasSurvivor(judged) || judged.some(isOnOldVolume)) && { lasting: true }),
     guards: judged.flatMap(({ verdict }) => (verdict.is === 'refused' && verdict.guard ? [verdict.guard] : [])),
     evidence: [{ title: 'What speaks against it', columns: ['claim', 'finding'], rows: refusals }, tableOf(judged)],
   };
@@ -207,6 +223,10 @@ function blocked(refusals: readonly string[][], judged: readonly Judged[], next:
 
 function hasSurvivor(judged: readonly Judged[]): boolean {
   return judged.some(({ verdict }) => verdict.is === 'refused' && verdict.survives);
+}
+
+function isOnOldVolume({ verdict }: Judged): boolean {
+  return verdict.is === 'refused' && verdict.isOld === true;
 }
 
 function survivorLines(namespace: string, situation: Situation): string[] {
@@ -221,6 +241,12 @@ function nextOf(judged: readonly Judged[], workloads: Workloads, situation: Situ
   if (judged.some(({ verdict }) => verdict.is === 'refused' && verdict.because === NO_IMPACT)) return [SAY_IMPACT];
   const namespace = judged[0]?.match.claim.namespace ?? '';
   if (hasSurvivor(judged)) return survivorLines(namespace, situation);
+  if (judged.some(isOnOldVolume))
+    return [
+      `see what each disk is: drctl volumes --namespace ${namespace}`,
+      'if the disaster began before that volume was made, start again with an earlier --incident-start',
+      'if it has the data, no backup is needed. Use the runbook namespace-deleted, which brings back only what is missing',
+    ];
   // a disk that was restored can vanish: EC2 deletes one that it may not decrypt
   const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');
   const lines = gone

@@ -3,11 +3,12 @@ import { emptyCopies } from '../../inventory/copies.ts';
 import { numberAt } from '../../inventory/fields.ts';
 import { setsOfManifests } from '../../inventory/manifests.ts';
 import { survey } from '../../inventory/survey.ts';
+import { setFactsOf } from '../../inventory/workloads.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { isDrctlError } from '../../model/errors.ts';
 import { PROXY_FORM, proxyScopesOf, proxyUrlOf } from '../../model/proxy-url.ts';
-import { CANNOT_SEE, isForbidden, type ReadWorld } from '../../ports/read-world.ts';
+import { CANNOT_SEE, isForbidden, type KubeObject, type ReadWorld } from '../../ports/read-world.ts';
 import { REPLICAS_NOTE } from '../members.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { type Answers, type MemberState, PATHS, SERVICES, stateOf } from './answers.ts';
@@ -28,7 +29,11 @@ const input = z
       .min(1)
       .optional()
       .describe('A file or directory: while the StatefulSet is not there, its manifest may not have more members'),
-    template: z.string().min(1).default('data').describe('The volumeClaimTemplate of the volume with its data'),
+    template: z
+      .string()
+      .min(1)
+      .default('data')
+      .describe('The volumeClaimTemplate of the volume with its data. Its other templates are checked too'),
     stage: z
       .enum(['volumes', 'ready'])
       .describe(
@@ -50,7 +55,9 @@ const input = z
 
 type Input = z.infer<typeof input>;
 
-type OfMembers = { readonly facts: Facts } | { readonly states: readonly MemberState[] };
+/** `names` are those of the claims of all members. */
+type OfMembers =
+  { readonly facts: Facts; readonly names: readonly string[] } | { readonly states: readonly MemberState[] };
 
 /** `size`: how many members the StatefulSet has, or gets when drctl starts or makes it; 0 where nothing tells. `isOff`: it has no replica, and no operator will give it one. */
 type Seen = OfMembers & { readonly size: number; readonly isOff: boolean };
@@ -86,24 +93,29 @@ export const quorumCheck = defineAction<ReadWorld, Input, Seen>({
 async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
   const { namespace, statefulSet: name } = given;
   const set = await world.kube(situation.endpoint).get({ apiVersion: 'apps/v1', kind: 'StatefulSet', namespace, name });
+  const meant = set ?? (await setInManifests(given, world, situation));
   const size = set
     ? Math.max(numberAt(set, 'spec', 'replicas') ?? 1, Number(set.metadata.annotations?.[REPLICAS_NOTE]) || 0)
-    : await sizeInManifests(given, world, situation);
+    : (numberAt(meant, 'spec', 'replicas') ?? 0);
+  // a member with an empty log beside its old data loses as much as an empty one
+  const templates = new Set([given.template, ...(meant ? setFactsOf(meant).templates : [])]);
+  const claims = [...templates].flatMap((template) => membersOf(given).map((member) => `${template}-${member}`));
   const isOff = set !== undefined && numberAt(set, 'spec', 'replicas') === 0 && !set.metadata.ownerReferences?.length;
-  return { size, isOff, ...(await observeMembers(given, world, situation)) };
+  return { size, isOff, ...(await observeMembers(given, claims, world, situation)) };
 }
 
-async function sizeInManifests(
+async function setInManifests(
   { manifests, namespace, statefulSet }: Input,
   world: ReadWorld,
   { baseDir }: Situation,
-): Promise<number> {
+): Promise<KubeObject | undefined> {
   const sets = manifests === undefined ? undefined : await setsOfManifests(world, manifests, namespace, baseDir);
-  return numberAt(sets?.get(statefulSet), 'spec', 'replicas') ?? 0;
+  return sets?.get(statefulSet);
 }
 
 async function observeMembers(
   given: Input,
+  names: readonly string[],
   world: ReadWorld,
   { endpoint, cluster, impactAt }: Situation,
 ): Promise<OfMembers> {
@@ -113,10 +125,10 @@ async function observeMembers(
     endpoint,
     cluster,
     namespace: given.namespace,
-    claims: claimsOf(given),
+    claims: names,
   });
   const copies = await emptyCopies(cloud?.volumes ?? [], world.cloud, impactAt);
-  return { facts: { claims, volumes, cloud: cloud?.volumes, copies } };
+  return { names, facts: { claims, volumes, cloud: cloud?.volumes, copies } };
 }
 
 async function ask(member: string, { service, url = '' }: Input, world: ReadWorld): Promise<MemberState> {
@@ -152,10 +164,6 @@ function membersOf({ statefulSet, members }: Input): string[] {
   return Array.from({ length: members }, (_, ordinal) => `${statefulSet}-${ordinal}`);
 }
 
-function claimsOf(given: Input): string[] {
-  return membersOf(given).map((member) => `${given.template}-${member}`);
-}
-
 function plan(given: Input, seen: Seen, situation: Situation): Planned {
   if (seen.size > given.members)
     return {
@@ -167,7 +175,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       lasting: true,
     };
   if (seen.isOff && given.stage === 'ready') return waitForStart(given, seen.size);
-  return 'facts' in seen ? planVolumes(given, seen.facts, situation) : planReady(given, seen.states);
+  return 'facts' in seen ? planVolumes(given, seen.names, seen.facts, situation) : planReady(given, seen.states);
 }
 
 /** A wait and no block: an earlier step, or a person, may still start the members. `kube/start` starts only what drctl has stopped, so the plan warns of any other set. */
@@ -183,7 +191,7 @@ function waitForStart({ namespace, statefulSet, members }: Input, size: number):
   };
 }
 
-function planVolumes(given: Input, facts: Facts, situation: Situation): Planned {
+function planVolumes(given: Input, claims: readonly string[], facts: Facts, situation: Situation): Planned {
   const { impactAt } = situation;
   if (impactAt === undefined)
     return {
@@ -191,7 +199,7 @@ function planVolumes(given: Input, facts: Facts, situation: Situation): Planned 
       because: 'which volumes are from before the disaster cannot be told',
       next: [SAY_IMPACT],
     };
-  const volumes = withoutTwins(claimsOf(given).map((claim) => memberVolume(claim, facts, situation)));
+  const volumes = withoutTwins(claims.map((claim) => memberVolume(claim, facts, situation)));
   const wrong = volumes.filter(({ problem }) => problem !== undefined);
   const evidence = [volumesEvidence(volumes, impactAt)];
   const [first] = wrong.toSorted((a, b) => Number(a.waits ?? false) - Number(b.waits ?? false));
@@ -235,14 +243,24 @@ function planReady(given: Input, states: readonly MemberState[]): Planned {
   const waits = missing.map(({ member, says }): Item =>
     waitFor(`Pod ${given.namespace}/${member}`, `${member}: ${says}`),
   );
+  const mind = unknownHostText(given, states);
   const items =
     waits.length > 0 ? waits : [waitFor(`StatefulSet ${given.namespace}/${given.statefulSet}`, 'nobody leads')];
   return {
     effect: 'changes',
     items: items.map((item) => ({ ...item, progress })),
     because: items[0]?.because ?? '',
+    ...(mind !== undefined && { mind, lasting: 'name' }),
     evidence: [statesEvidence(states)],
   };
+}
+
+/** The names of a cluster are known only inside it. There, the name of a member is also unknown while its pod is missing. */
+function unknownHostText({ url = '' }: Input, states: readonly MemberState[]): string | undefined {
+  const isUnknown = states.every(({ says }) => /ENOTFOUND|EAI_AGAIN/.test(says));
+  return isUnknown
+    ? `This machine does not know the host of ${url}. If that stays so once the members run, the run waits there, and a run cannot change its parameters. From outside the cluster, use ${PROXY_FORM}`
+    : undefined;
 }
 
 function waitFor(key: string, because: string): Item {

@@ -6,6 +6,7 @@ import type { KubeObject } from '../../ports/read-world.ts';
 import { mindOf } from '../minds.ts';
 import { deadVolumeLines } from './already-there.ts';
 import type { RestoredClaim } from './restored-claims.ts';
+import { selectorText } from './unselected.ts';
 
 interface Looked {
   /** What had to be there afterwards, and is not. */
@@ -17,6 +18,7 @@ interface Looked {
   /** The object of that namespace. */
   readonly place?: KubeObject | undefined;
   readonly veleroNamespace: string;
+  readonly selector?: Readonly<Record<string, string>> | undefined;
   /** Milliseconds since 1970, by the clock of the API server. */
   readonly now: number;
   /** The warning about another Restore that is under way. */
@@ -34,7 +36,7 @@ const ENDED = new Set(['Completed', 'PartiallyFailed', 'Failed', 'FailedValidati
 /** Phases are open-ended: only those four are an end, and not even Completed is the proof. */
 export function outcomeOf(
   restore: KubeObject,
-  { missing, others, claims, namespace, place, veleroNamespace, now, busy }: Looked,
+  { missing, others, claims, namespace, place, veleroNamespace, now, busy, selector }: Looked,
 ): Planned {
   const { name, creationTimestamp = '' } = restore.metadata;
   const phase = textAt(restore, 'status', 'phase') ?? 'New';
@@ -75,7 +77,7 @@ export function outcomeOf(
       ...mindOf(failedText(restore), skippedText(restore, place), ...keptAsTheyWere(claims, others)),
     };
   if (phase === 'Completed') {
-    const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet). The backup may not have it. If Argo CD or Flux has pruned it, run protect-data before you try again. If nothing else makes it, ${forgetLine(name, veleroNamespace)}`;
+    const because = `restore ${name} is Completed, but ${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not there (yet). The backup may not have it${selector ? `, or not with the labels that this step selects: ${selectorText(selector)}` : ''}. If Argo CD or Flux has pruned it, run protect-data before you try again. If nothing else makes it, ${forgetLine(name, veleroNamespace)}`;
     return { effect: 'changes', items: [{ key, changes: [], ready: 0, because }], because };
   }
   const why = [textAt(restore, 'status', 'failureReason'), ...textsAt(restore, 'status', 'validationErrors')].filter(

@@ -20,6 +20,7 @@ import { withoutPods } from './without-pods.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
 import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
 import { lostText } from './lost.ts';
+import { unselectedText } from './unselected.ts';
 import { withoutForeign } from './other-clusters.ts';
 import { bringsPods, type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
 import { expectedClaims, input, type Input, selectedClaims } from './restore-input.ts';
@@ -81,6 +82,7 @@ interface Seen {
   readonly down: string | undefined;
   /** The warning about another Restore. */
   readonly busy: string | undefined;
+  readonly unselected: string | undefined;
   /** The namespace to restore. */
   readonly place: KubeObject | undefined;
 }
@@ -200,6 +202,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation): Pr
     exposed: await exposedBy(given, volumes, world, situation),
     now: targetTime(world),
     busy: busyText(restores),
+    unselected: unselectedText(given.selector, expected),
     down: restore ? undefined : await serverDown(kube, namespace),
   };
 }
@@ -240,7 +243,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const doubt = away && told !== away ? `The run may stop at the restore: ${away.because}` : undefined;
   return {
     ...withCause(told, seen.down),
-    ...mindOf(doubt ? told.mind : withWarning(told).mind, seen.down, seen.busy, doubt),
+    ...mindOf(doubt ? told.mind : withWarning(told).mind, seen.down, seen.busy, doubt, seen.unselected),
     ...losing,
   };
 }

@@ -123,6 +123,12 @@ describe('kube/start', () => {
     expect((await planIn(kubeStart, { ...given, except: ['kafka'] }, still)).effect).toBe('satisfied');
   });
 
+  it('says how to start a Deployment that a person has stopped', async () => {
+    const writes = { ...setObject({ name: 'writes', replicas: 0 }), kind: 'Deployment' };
+    const { mind } = await planOf([writes], { namespace: 'shop', deployments: ['writes'] });
+    expect(mind).toContain('kubectl -n shop scale deployment/writes');
+  });
+
   it('refuses an empty list', () => {
     expect(kubeStart.input.safeParse({ namespace: 'shop', statefulSets: [] }).success).toBe(false);
   });

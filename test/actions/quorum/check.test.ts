@@ -3,6 +3,7 @@ import { stateOf, type Answers, type Service } from '../../../src/actions/quorum
 import { quorumCheck } from '../../../src/actions/quorum/check.ts';
 import type { Planned } from '../../../src/model/action.ts';
 import { DrctlError } from '../../../src/model/errors.ts';
+import { CANNOT_SEE } from '../../../src/ports/read-world.ts';
 import { claimObject, pvObject } from '../../inventory/objects.ts';
 import { blockedBecause, itemsOf, planIn } from '../planning.ts';
 import type { Ec2Volume } from '../../inventory/still-world.ts';
@@ -151,6 +152,23 @@ describe('quorum/check, after the start', () => {
       ['zookeeper-1: not currently serving requests', 1],
       ['zookeeper-2: does not answer: http://shop.example/zookeeper-2/commands/monitor: refused', 1],
     ]);
+  });
+
+  it('warns in the plan of a host that this machine does not know', async () => {
+    const url = 'http://{member}.zookeeper.shop.svc:8080';
+    const input = {
+      namespace: 'shop',
+      service: 'zookeeper',
+      statefulSet: 'zookeeper',
+      members: 1,
+      stage: 'ready',
+      url,
+    };
+    const http = () => Promise.reject(new DrctlError(CANNOT_SEE, 'target', 'cannot see it: getaddrinfo ENOTFOUND'));
+    expect(await planIn(quorumCheck, input, { http })).toMatchObject({
+      lasting: 'name',
+      mind: expect.stringContaining(`does not know the host of ${url}`) as string,
+    });
   });
 
   it('does not wait for members that it may not ask', async () => {
