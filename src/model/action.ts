@@ -28,8 +28,8 @@ export interface Situation extends Told {
   readonly about?: string;
   /** The namespaces for which includes of the runbook have stopped what this step can start. Absent for a step that is itself included. */
   readonly included?: readonly string[];
-  /** The runbook includes one that protects, and so stops the deployers itself. */
-  readonly hasProtection?: true;
+  /** The runbook includes one that freezes Argo CD, such as `protect-data`. */
+  readonly includesFreeze?: true;
   /** The namespaces whose data the steps of the runbook protect or recover. What the run stops is stopped for these too. */
   readonly named?: readonly string[];
   /** Directory that relative paths in `with` start from: that of the runbook file. */

@@ -72,9 +72,7 @@ async function servicesWithoutPods(
     const isHeadless = textAt(spec, 'clusterIP') === 'None';
     return wanted.length === 0 ? [] : { name, wanted, isHeadless, ports: isHeadless ? [] : ports };
   });
-  const isCutOff = services.every(({ wanted }) =>
-    labelled.every(({ labels }) => wanted.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value)),
-  );
+  const isCutOff = services.every(({ wanted }) => rulesOut(wanted, labelled));
   const leaving = live
     .filter(({ metadata }) => names.includes(metadata.name) && metadata.deletionTimestamp !== undefined)
     .map(({ metadata: { name } }): Finding => ({
@@ -112,9 +110,12 @@ function isOtherSlot(
   program: readonly { readonly labels: unknown }[],
   services: readonly { readonly wanted: Selector; readonly isHeadless: boolean }[],
 ): boolean {
-  const isRuledOut = (selector: Selector): boolean =>
-    program.every(({ labels }) => selector.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value));
-  return isRuledOut(wanted) && services.every((one) => one.isHeadless || isRuledOut(one.wanted));
+  return rulesOut(wanted, program) && services.every((one) => one.isHeadless || rulesOut(one.wanted, program));
+}
+
+/** Each of these has another value for a label of the selector. A label that is missing may still come. */
+function rulesOut(selector: Selector, all: readonly { readonly labels: unknown }[]): boolean {
+  return all.every(({ labels }) => selector.some(([key, value]) => (fieldOf(labels, key) ?? value) !== value));
 }
 
 /** A chart that was rendered without the values of production often has an emptyDir in place of its claim. */

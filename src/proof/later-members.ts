@@ -10,9 +10,9 @@ import type { FromManifests } from './manifests.ts';
 type Place = Pick<Ground, 'namespace' | 'claims' | 'volumes' | 'mounted'> & { readonly cloud: Ground['cloud'] };
 
 /**
- * Some operators make a new member at each failover and leave the old claim, and a resource that is made again begins at member 1
- * (kubegres#141). So new pods are in doubt on claims whose disks are all older than that of an unused claim with the same name and
- * another number. The StatefulSets of the manifests, and the operators that drctl knows, have checks of their own.
+ * Some operators make a new member at each failover, and leave the old claim. A resource that is made again begins at member 1 (kubegres#141).
+ * So this compares claims whose names differ only in a number. It doubts new pods if an unused claim has a later disk than all used ones.
+ * The StatefulSets of the manifests, and the operators that drctl knows, have checks of their own.
  */
 export function laterMemberFindings(
   { namespace, claims, volumes, mounted, cloud = [] }: Place,

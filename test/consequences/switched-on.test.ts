@@ -13,6 +13,7 @@ function programOf(name: string, image: string) {
 
 const specOf = (server: string, syncPolicy: JsonObject = {}) => ({ destination: { server }, syncPolicy });
 
+const ignoring = (name: string, field: string) => ({ ignoreApplicationDifferences: [{ name, jsonPointers: [field] }] });
 const SKIP = 'argocd.argoproj.io/skip-reconcile';
 const PRUNING = specOf(ELSEWHERE, { automated: { prune: true } });
 
@@ -26,6 +27,19 @@ test.each<[string, { spec: JsonObject; annotations?: Record<string, string> }, u
     { spec: PRUNING, annotations: { [SKIP]: 'true' } },
     [],
     { preservedFields: { annotations: [SKIP] } },
+  ],
+  ['is off, and the set ignores that', { spec: specOf(ELSEWHERE) }, [], ignoring('shop-us', '/spec/syncPolicy')],
+  [
+    'is off, and the set ignores that of another',
+    { spec: specOf(ELSEWHERE) },
+    ASKS,
+    ignoring('eu', '/spec/syncPolicy'),
+  ],
+  [
+    'is off, and the set ignores its retries',
+    { spec: specOf(ELSEWHERE) },
+    ASKS,
+    ignoring('shop-us', '/spec/syncPolicy/retry'),
   ],
   ['is on already', { spec: PRUNING }, []],
   ['deploys to this cluster', { spec: specOf(HERE) }, []],

@@ -9,13 +9,13 @@ async function answered(): Promise<Bench> {
   const bench = new Bench(
     runbookOf({
       p: {
-        keep: { with: { boxes: { a: 'on', b: 'on' } } },
+        keep: { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on', d: 'on' } } },
         later: { with: { boxes: { c: 'on' }, risk: 'disruptive' } },
       },
     }),
   );
   for (const box of ['a', 'b']) bench.world.set(box, {});
-  bench.world.set('c', { first: 'on' });
+  for (const box of ['c', 'd']) bench.world.set(box, { first: 'on' });
   await bench.run(NOBODY);
   const [{ question } = { question: undefined }] = bench.state().openQuestions;
   const { driver } = bench.request({ account: 'bob' });
@@ -36,14 +36,21 @@ it('a yes from another terminal still counts where less is left to do', async ()
   expect(JSON.stringify(bench.host.codes('warning'))).toContain('the plan has changed since bob said yes');
 });
 
-it('it covers only what its question has shown', async () => {
+it('that yes covers only what its question has shown', async () => {
   const bench = await answered();
   bench.world.set('c', { first: 'off' });
   expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
   expect(['a', 'b', 'c'].map((box) => isOn(bench, box))).toEqual([true, true, false]);
 });
 
-it('it does not count for another plan after thirty minutes', async () => {
+it('a step that protects does what was approved before it asks about a new object', async () => {
+  const bench = await answered();
+  bench.world.set('d', { first: 'off' });
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
+  expect(['a', 'b', 'd'].map((box) => isOn(bench, box))).toEqual([true, true, false]);
+});
+
+it('that yes does not count for another plan after thirty minutes', async () => {
   const bench = await answered();
   bench.world.set('a', { first: 'on' });
   await bench.clock.sleep(31 * 60_000);

@@ -147,7 +147,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const { applications, undecided } = survey;
   const isNone = applications.length + undecided.length + survey.emptySets.length === 0;
   const none = isNone && only === undefined && nothingMeant(given, survey, elsewhere, situation);
-  if (none) return { ...none, ...mindOf(deletedElsewhere(survey), endedText(situation), strays, none.mind) };
+  if (none) return { ...none, ...mindOf(deletedElsewhere(survey), endedText(survey, situation), strays, none.mind) };
   const shared = sharedController(survey, situation);
   const needed = pauseFor(survey, shared, situation);
   const pause = needed && only?.includes(needed.start.key) !== false ? needed : undefined;
@@ -177,7 +177,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
       ...syncsMeanwhile(applications, situation),
       ...mindOf(
         deletedElsewhere(survey),
-        endedText(situation),
+        endedText(survey, situation),
         strays,
         syncsLeft(applications),
         strangersLeft(elsewhere).mind,

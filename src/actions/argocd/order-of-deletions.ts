@@ -57,7 +57,7 @@ export function deletedElsewhere({ all, applications }: ArgoSurvey): string | un
   return `Application ${first.name}${others} is BEING DELETED, with all that it has deployed to ${clusterLabelOf(first.to)}. If that is another cluster, this run does not stop it. Tell its owner at once, or run protect-data with a target for it`;
 }
 
-/** Names of the Applications whose deletions this step has ended. They are gone, and their marks stay on what they had deployed. */
+/** Names of the Applications whose deletions this step has ended. Their marks stay on what they had deployed. */
 export function endedDeletions({ done }: Situation): string[] {
   const ended = (done?.() ?? []).filter(
     ({ object, after }) => object.kind === 'Application' && fieldOf(after, 'metadata', 'finalizers') !== undefined,
@@ -65,8 +65,11 @@ export function endedDeletions({ done }: Situation): string[] {
   return [...new Set(ended.map(({ object }) => object.name))];
 }
 
-export function endedText(situation: Situation): string | undefined {
-  const names = endedDeletions(situation).join(', ');
+/** Another finalizer may still keep such an Application. */
+export function endedText({ all }: ArgoSurvey, situation: Situation): string | undefined {
+  const names = endedDeletions(situation)
+    .filter((name) => !all.some(({ objectName }) => objectName === name))
+    .join(', ');
   return names === ''
     ? undefined
     : `Application ${names} was being deleted, and is gone. Make it again after the recovery`;

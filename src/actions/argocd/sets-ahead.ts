@@ -1,6 +1,6 @@
 import { type Destination, statedDestinationOf } from '../../inventory/argocd-destination.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { brakeReleasedBy, type Brakes } from '../../inventory/set-overwrites.ts';
+import { pauseEndedBy, type SyncSettings } from '../../inventory/paused-applications.ts';
 import type { Situation } from '../../model/action.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { Whose } from './clusters.ts';
@@ -14,11 +14,11 @@ export interface SetsAhead {
   readonly emptySets: readonly string[];
   /** Those, and all others of which nobody knows in which namespace they deploy next. */
   readonly unforeseenSets: readonly string[];
-  /** By the name of an Application: how somebody holds it back, where the controller of its set would end that. */
-  readonly releasedBySets: ReadonlyMap<string, string>;
+  /** By the name of an Application: how somebody has paused it, where the controller of its set would end that. */
+  readonly pausesEndedBySets: ReadonlyMap<string, string>;
 }
 
-interface Made extends Brakes {
+interface Made extends SyncSettings {
   readonly name: string;
   readonly set?: string;
   readonly cluster: Whose;
@@ -41,7 +41,7 @@ export function setsAhead(
     overrides.some(({ guard }) => guard === 'other-clusters:all');
   const namesOf = (isMeant: (set: KubeObject) => boolean) => sets.filter(isMeant).map(({ metadata }) => metadata.name);
   return {
-    releasedBySets: releasedBy(sets, applications),
+    pausesEndedBySets: pausesEndedBy(sets, applications),
     emptySets: namesOf((set) => isEmpty(set, mayBeDeserted && isDecided)),
     unforeseenSets: namesOf(
       (set) => isEmpty(set, mayBeDeserted) || (findsNamespaces(set) && mayDeployHere(set, whose)),
@@ -49,12 +49,12 @@ export function setsAhead(
   };
 }
 
-function releasedBy(sets: readonly KubeObject[], applications: readonly Made[]): Map<string, string> {
+function pausesEndedBy(sets: readonly KubeObject[], applications: readonly Made[]): Map<string, string> {
   const byName = Map.groupBy(sets, ({ metadata }) => metadata.name);
   return new Map(
     applications.flatMap((one) => {
-      const [brake] = byName.get(one.set ?? '')?.flatMap((set) => brakeReleasedBy(set, one) ?? []) ?? [];
-      return brake === undefined ? [] : [[one.name, brake] as const];
+      const [pause] = byName.get(one.set ?? '')?.flatMap((set) => pauseEndedBy(set, one) ?? []) ?? [];
+      return pause === undefined ? [] : [[one.name, pause] as const];
     }),
   );
 }

@@ -22,7 +22,7 @@ import {
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
 import { FROZEN, movedTo, noteOf } from '../../inventory/freeze-note.ts';
-import { SKIP_RECONCILE } from '../../inventory/set-overwrites.ts';
+import { skipsReconcile } from '../../inventory/paused-applications.ts';
 import { definedOf } from '../../inventory/persistent-volume.ts';
 import { fluxParentOf, missingBelow, type Named, parentsOf, type Surroundings, trackedBy } from './parents.ts';
 import { setsAhead, type SetsAhead } from './sets-ahead.ts';
@@ -333,7 +333,7 @@ function factsOf(
     cascades: finalizers.some(isCascading),
     refreshing: annotations[REFRESH] !== undefined,
     isRead: name === metadata.name || textAt(object, 'status', 'sync', 'status') !== undefined,
-    skipped: annotations[SKIP_RECONCILE] === 'true',
+    skipped: skipsReconcile(annotations),
     ...(frozen !== undefined && { frozen, holders: holdersOf(annotations, noteOf(frozen).by, situation) }),
     ...(annotations[UNFREEZING] !== undefined && { unfreezing: annotations[UNFREEZING] }),
     ...(set === undefined ? { operator: operatorOver(object) } : { set }),

@@ -58,11 +58,11 @@ function onceStarted(child: ApplicationFacts, parent: ApplicationFacts): Reason[
   return [reasonOf(child, { name: 'child', overridable: true, found: [...labels, blind ?? ''], because, next })];
 }
 
-/** While the ApplicationSet controller was stopped, a person could hold an Application of a set back. The step starts that controller. */
-export function startedBySets({ all, releasedBySets }: ArgoSurvey): Reason[] {
+/** While the ApplicationSet controller was stopped, a person could pause an Application of a set. The step starts that controller. */
+export function startedBySets({ all, pausesEndedBySets }: ArgoSurvey): Reason[] {
   return all.filter(isOfOthers).flatMap((one) => {
-    const brake = releasedBySets.get(one.name);
-    return brake === undefined ? [] : switchedOn(one, `the controller of ApplicationSet ${one.set ?? ''}`, brake);
+    const pause = pausesEndedBySets.get(one.name);
+    return pause === undefined ? [] : switchedOn(one, `the controller of ApplicationSet ${one.set ?? ''}`, pause);
   });
 }
 
@@ -71,9 +71,9 @@ function isOfOthers({ cluster, frozen }: ApplicationFacts): boolean {
   return cluster !== 'own' && frozen === undefined;
 }
 
-function switchedOn(one: ApplicationFacts, by: string, brake = 'its auto-sync is off'): Reason {
+function switchedOn(one: ApplicationFacts, by: string, pause = 'its auto-sync is off'): Reason {
   const cluster = clusterLabelOf(one.to);
-  const because = `Application ${one.name} deploys to ${cluster}, and ${brake}. After this step ${by} may switch it on. Ask its owner. Go on all the same?`;
+  const because = `Application ${one.name} deploys to ${cluster}, and ${pause}. After this step ${by} may switch it on. Ask its owner. Go on all the same?`;
   const reason = reasonOf(one, { name: 'other-cluster', overridable: true, found: cluster, because, next: [] });
   return { ...reason, guard: { ...reason.guard, asks: true } };
 }

@@ -6,7 +6,7 @@ import { staleNoteItem } from './circle.ts';
 import type { ControllerFacts } from './controllers.ts';
 import { noteOf } from '../../inventory/freeze-note.ts';
 import { isComparedSinceFreeze, isFresh, requestsOf } from './requests.ts';
-import { SKIP_RECONCILE } from '../../inventory/set-overwrites.ts';
+import { SKIP_RECONCILE } from '../../inventory/paused-applications.ts';
 import { type ApplicationFacts, type ArgoSurvey, REFRESH } from './survey.ts';
 import { isOursAlone, type Reason, standstillOf } from './unfreeze-reasons.ts';
 

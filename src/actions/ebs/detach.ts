@@ -91,13 +91,13 @@ async function hangingIn(
   const ours = new Set(nodes.map(({ instance }) => instance));
   return attached.flatMap(({ volume, disk, instance, state: attachment }) => {
     const machine = off.get(instance);
-    if (!machine || (!ours.has(instance) && isOfOthers(machine, disk, situation))) return [];
+    if (!machine || (!ours.has(instance) && namesOtherCluster(machine, disk, situation))) return [];
     return [{ volume, disk, instance, state: machine.state, isDetaching: attachment === 'detaching' }];
   });
 }
 
 /** Another cluster may have got the disk since, and may have stopped its node only for the night. */
-function isOfOthers({ clusters }: CloudMachine, disk: CloudVolume, { cluster }: Situation): boolean {
+function namesOtherCluster({ clusters }: CloudMachine, disk: CloudVolume, { cluster }: Situation): boolean {
   const own = [...disk.clusters, ...(cluster?.lost ?? []), clusterNamesOf(cluster?.eksArn, []).name];
   return clusters.length > 0 && !clusters.some((name) => own.includes(name));
 }

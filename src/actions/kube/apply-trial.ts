@@ -12,7 +12,7 @@ const NOT_OF_MANIFEST = /admission|denied|already allocated|namespace/i;
 
 /**
  * Warns of a manifest that the API server will refuse once its namespace is there. Until then the server does not check it, so the dry
- * run goes to namespace `default`. A Secret is not sent there. It ends once the user lacks the right.
+ * run goes to namespace `default`. A Secret is not sent there. If the user may not create objects there, the rest is not tried.
  */
 export async function invalidText(
   waiting: readonly { readonly key: string; readonly object: KubeObject }[],

@@ -1,6 +1,6 @@
 import { claimFactsOf, type ClaimFacts } from '../../inventory/claim.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { LEFT_OUT } from '../../inventory/operators/members.ts';
+import { isLeftOut } from '../../inventory/operators/members.ts';
 import type { Operator, Adoption } from '../../inventory/operators/operator.ts';
 import type { ClaimMarks } from '../../inventory/persistent-volume.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -59,11 +59,6 @@ export async function unreadyDatabases(
 }
 
 type Reason = Omit<Unready, 'database'>;
-
-/** While it has a label of the operator, the operator may take it all the same. */
-function isLeftOut({ labels }: ClaimFacts, marks: ClaimMarks): boolean {
-  return labels[LEFT_OUT] === 'true' && Object.keys(marks.labels ?? {}).every((key) => labels[key] === undefined);
-}
 
 function notBound({ claims }: Own): Reason | undefined {
   const { live } = claims.find(({ live }) => live.phase !== 'Bound') ?? {};

@@ -9,7 +9,7 @@ import { digestOf } from '../../model/digest.ts';
 import { isJsonObject, type Json, type JsonObject, merged } from '../../model/json.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { judgeOf } from '../argocd/clusters.ts';
-import { SKIP_RECONCILE } from '../../inventory/set-overwrites.ts';
+import { SKIP_RECONCILE } from '../../inventory/paused-applications.ts';
 import { type SharedWrite, sharedWriteOf } from './shared-parts.ts';
 
 type Asked = Extract<Planned, { effect: 'blocked' }>;

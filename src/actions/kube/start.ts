@@ -138,7 +138,7 @@ function plan({ namespace }: Input, { sets, claims, owners }: Seen, { endpoint }
       return { key: `${owner.kind} ${owner.name}`, changes: resumeOwner(owner, endpoint), ready: 1, because, after };
     }),
   );
-  const mind = offText(namespace, sets);
+  const mind = stoppedByHandText(namespace, sets);
   const off = mind !== undefined && { mind, lasting: 'name' as const };
   if (items.length === 0)
     return {
@@ -154,8 +154,8 @@ function plan({ namespace }: Input, { sets, claims, owners }: Seen, { endpoint }
   };
 }
 
-/** People stop writers by hand as first aid. drctl does not know how many pods they had. Of a StatefulSet, `quorum/check` tells. */
-function offText(namespace: string, sets: Seen['sets']): string | undefined {
+/** People stop writers by hand as first aid. drctl does not know how many pods they had. `quorum/check` gives the same warning for a StatefulSet. */
+function stoppedByHandText(namespace: string, sets: Seen['sets']): string | undefined {
   const off = sets.find(({ kind, live }) => {
     const facts = kind === 'Deployment' && live && setFactsOf(live);
     return facts && facts.replicas === 0 && notedReplicas(facts) === undefined;

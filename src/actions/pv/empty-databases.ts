@@ -1,5 +1,6 @@
 import type { ExpectedClaim } from '../../inventory/candidate.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
+import { isMemberOf } from '../../inventory/operators/members.ts';
 import { type Guard, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { digestOf } from '../../model/digest.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
@@ -9,7 +10,6 @@ interface Seen {
   readonly databases: readonly KubeObject[];
   readonly manifests: readonly KubeObject[];
 }
-import { isLookalike } from './expected-claims.ts';
 
 /**
  * Only volumes tell the names of a database's claims. Where none was found, no claim is missed, and the database would begin empty.
@@ -21,7 +21,7 @@ export function blockedByEmptyDatabase(
   situation: Situation,
 ): Planned | undefined {
   for (const database of databases) {
-    const { adoption, turnOf, marksOf, allClaimsOf, groupsOf } = operatorOf(database) ?? {};
+    const { adoption, turnOf, allClaimsOf, groupsOf } = operatorOf(database) ?? {};
     const object = `${namespace}/${database.metadata.name}`;
     const guard: Guard = {
       name: 'no-volume',
@@ -30,7 +30,7 @@ export function blockedByEmptyDatabase(
       overridable: true,
       means: 'To go on without the data that was not found',
     };
-    const own = all.flatMap((one) => (marksOf?.(database, one.name) && !isLookalike(one) ? one.name : []));
+    const own = all.flatMap((one) => (isMemberOf(database, one) ? one.name : []));
     // a volume with backups or with the log is not the database
     const hasData = own.some((name) => !turnOf || turnOf(database, name) !== undefined);
     const asked = [

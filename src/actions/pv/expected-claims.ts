@@ -108,11 +108,6 @@ function claimsOfOperators(
   });
 }
 
-/** It has the name of a member of a database, and is none. */
-export function isLookalike({ labels }: ExpectedClaim): boolean {
-  return labels?.[LEFT_OUT] === 'true';
-}
-
 /** A member that has one of its claims needs all of them: the volume of its log may be gone without a trace. */
 function withSiblings(
   names: readonly string[],

@@ -6,13 +6,12 @@ import { isMadeAfter, RECENT } from '../../inventory/lately.ts';
 import type { Match } from '../../inventory/match.ts';
 import type { Adoption, Operator } from '../../inventory/operators/operator.ts';
 import { OPERATORS, operatorOf } from '../../inventory/operators/index.ts';
-import { missingMembersOf } from '../../inventory/operators/members.ts';
+import { isMemberOf, missingMembersOf } from '../../inventory/operators/members.ts';
 import type { Survey } from '../../inventory/survey.ts';
 import { sourcesBefore } from '../../inventory/volume-snapshots.ts';
 import { STEP_TAG } from '../../model/owner-tags.ts';
 import type { CloudSnapshot } from '../../ports/disks.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
-import { isLookalike } from './expected-claims.ts';
 import { isOnOwnVolume } from './rebind-item.ts';
 
 /** A database whose operator takes over claims only while its resource is new. */
@@ -66,7 +65,9 @@ export function adoptedOf(known: Known): Adopted[] {
       (labels) => labels?.[adoption.database] ?? [],
     );
     return [...new Set([...said, ...labelled])].flatMap((name): Adopted[] => {
-      const claims = all.filter((claim) => isOf(name, claim.name, operator) && !isLookalike(claim));
+      const claims = all.filter((claim) =>
+        isMemberOf({ apiVersion: operator.versions[0], kind: operator.kind, metadata: { name } }, claim),
+      );
       // the log of a member whose data is gone cannot be the primary
       const members = claims
         .flatMap((claim) => (adoption.memberOf(claim.name) === claim.name ? claim.name : []))

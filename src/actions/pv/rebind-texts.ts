@@ -81,7 +81,7 @@ export function deployedText(
     items.flatMap(({ changes }) => changes.flatMap(({ object }) => (object.kind === 'StatefulSet' ? object.name : []))),
   );
   const set = sets.find(({ name, deployer }) => deployer !== undefined && stopped.has(name));
-  return set && !situation.hasProtection
+  return set && !situation.includesFreeze
     ? `${set.deployer ?? ''} deploys StatefulSet ${set.name}, and may start it again while this step needs it stopped. Run protect-data first, if nobody has`
     : undefined;
 }

@@ -245,7 +245,9 @@ function nextOf(judged: readonly Judged[], workloads: Workloads, situation: Situ
     return [
       `see what each disk is: drctl volumes --namespace ${namespace}`,
       'if the disaster began before that volume was made, start again with an earlier --incident-start',
-      'if it has the data, no backup is needed. Use the runbook namespace-deleted, which brings back only what is missing',
+      judged.every(isOnOldVolume)
+        ? 'if these claims have the data, no backup is needed. Use the runbook namespace-deleted, which brings back only what is missing'
+        : 'only some of these claims are on old volumes. A backup restores no data into those: decide for each member whether its claims fit together',
     ];
   // a disk that was restored can vanish: EC2 deletes one that it may not decrypt
   const gone = judged.find(({ match }) => match.live && match.problems[0]?.code === 'volume-gone');

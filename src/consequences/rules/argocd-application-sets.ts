@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt } from '../../inventory/fields.ts';
-import { brakeReleasedBy } from '../../inventory/set-overwrites.ts';
+import { pauseEndedBy } from '../../inventory/paused-applications.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule, ObjectEvent, Reaction } from '../rule.ts';
@@ -76,8 +76,12 @@ function caughtUp(set: Thing, view: ClusterView): Reaction[] {
 function ofOtherClusters(set: Thing, view: ClusterView): Reaction[] {
   return (rewrites(set) ? writtenBy(set, view) : []).flatMap((one) => {
     const { spec, metadata } = one.object;
-    const brakes = { automated: fieldOf(spec, 'syncPolicy', 'automated'), annotations: metadata.annotations ?? {} };
-    return switchedOnForOthers(one, set, brakeReleasedBy(set.object, brakes), view);
+    const settings = {
+      objectName: metadata.name,
+      automated: fieldOf(spec, 'syncPolicy', 'automated'),
+      annotations: metadata.annotations ?? {},
+    };
+    return switchedOnForOthers(one, set, pauseEndedBy(set.object, settings), view);
   });
 }
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
 import { HOLD_NOTES, UNFREEZING } from '../../model/hold-mark.ts';
+import { skipsReconcile } from '../../inventory/paused-applications.ts';
 import { isJsonObject } from '../../model/json.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -13,9 +14,9 @@ export function syncs({ object }: Thing): boolean {
   return fieldOf(object, 'operation', 'sync') !== undefined || isJsonObject(automated);
 }
 
-/** Argo CD leaves it alone altogether, comparisons included. It reads the value with Go's `ParseBool`. */
+/** Argo CD leaves it alone altogether, comparisons included. */
 export function isSkipped({ object }: Thing): boolean {
-  return /^(?:1|t|T|true|True|TRUE)$/.test(object.metadata.annotations?.['argocd.argoproj.io/skip-reconcile'] ?? '');
+  return skipsReconcile(object.metadata.annotations);
 }
 
 /** Whether its status tells what it would prune: compared without an error, and with the source that it has now. */

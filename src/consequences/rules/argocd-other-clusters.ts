@@ -1,5 +1,5 @@
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
-import { isJsonObject } from '../../model/json.ts';
+import { isAutoSyncOn } from '../../inventory/paused-applications.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reaction } from '../rule.ts';
 import { isFrozen, nameOf, type Thing } from '../thing.ts';
@@ -31,22 +31,22 @@ export function deletedForOthers(application: Thing, view: ClusterView): Reactio
 }
 
 /**
- * A person is asked before `by` switches on an Application of another cluster that somebody holds back, whether it has data or not.
- * `brake` says how it is held back. Undefined: it is not.
+ * A person is asked before `by` switches on an Application of another cluster that somebody has paused, whether it has data or not.
+ * `pause` says how it is paused. Undefined: it is not.
  */
 export function switchedOnForOthers(
   application: Thing,
   by: Thing,
-  brake: string | undefined,
+  pause: string | undefined,
   view: ClusterView,
 ): Reaction[] {
   const { object, endpoint } = application;
-  if (brake === undefined || certaintyOf(application, view) !== 'doubtful') return [];
+  if (pause === undefined || certaintyOf(application, view) !== 'doubtful') return [];
   const metadata = { name: `* of Application ${object.metadata.name}` };
   return [
     {
       thing: { endpoint, object: { apiVersion: 'v1', kind: 'Object', metadata } },
-      through: `${nameOf(by)} may switch that Application on. It deploys to ${destinationOf(application)}, which may be ANOTHER CLUSTER, and ${brake}. Ask its owner`,
+      through: `${nameOf(by)} may switch that Application on. It deploys to ${destinationOf(application)}, which may be ANOTHER CLUSTER, and ${pause}. Ask its owner`,
       data: 'unknown',
       may: true,
     },
@@ -58,7 +58,7 @@ export function startedByParent(was: Thing | undefined, is: Thing, view: Cluster
   if (!beginsToSync(was, is) || endsFreeze(was, is)) return [];
   return differingBelow(is, view)
     .filter(({ object }) => object.kind === 'Application')
-    .flatMap((child) => switchedOnForOthers(child, is, offText(child), view));
+    .flatMap((child) => switchedOnForOthers(child, is, pauseOf(child), view));
 }
 
 /**
@@ -105,9 +105,8 @@ function differingBelow(parent: Thing, view: ClusterView): Thing[] {
   return [...reached].slice(1);
 }
 
-function offText({ object }: Thing): string | undefined {
-  const automated = fieldOf(object, 'spec', 'syncPolicy', 'automated');
-  return isJsonObject(automated) && automated['enabled'] !== false ? undefined : 'its auto-sync is off';
+function pauseOf({ object }: Thing): string | undefined {
+  return isAutoSyncOn(fieldOf(object, 'spec', 'syncPolicy', 'automated')) ? undefined : 'its auto-sync is off';
 }
 
 /** The Change removes the note of a freeze. Only the unfreeze and the undo of a freeze do that, and they ask about other clusters by themselves. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isCustom } from '../../inventory/custom-kinds.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
+import { isAutoSyncOn } from '../../inventory/paused-applications.ts';
 import type { Change } from '../../model/change.ts';
 import { isJsonObject } from '../../model/json.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -137,7 +138,7 @@ export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
 function waitingFor(child: Thing, held: readonly HeldBack[], view: ClusterView): HeldBack[] {
   const waits = (found: Thing): boolean => {
     const parent = view.find(found);
-    if (!parent || keyOf(parent) === keyOf(child) || !goesOn(parent)) return false;
+    if (!parent || keyOf(parent) === keyOf(child) || !deletesOrSyncs(parent)) return false;
     return allBelow([parent], view).some((one) => keyOf(one) === keyOf(child));
   };
   return [...Map.groupBy(held, ({ application }) => application)].flatMap(([application, all]) =>
@@ -145,13 +146,14 @@ function waitingFor(child: Thing, held: readonly HeldBack[], view: ClusterView):
   );
 }
 
-function goesOn(application: Thing): boolean {
+function deletesOrSyncs(application: Thing): boolean {
   if (isLeaving(application)) return cascades(application);
   const { spec, operation, status, metadata } = application.object;
   const isEnded = operation === undefined || textAt(status, 'operationState', 'phase') === 'Terminating';
   // a set with RollingSync starts the syncs of its Applications itself
-  const isOfSet = (metadata.ownerReferences ?? []).length > 0 && !isFrozen(application);
-  return isJsonObject(fieldOf(spec, 'syncPolicy', 'automated')) || !isEnded || isOfSet;
+  const isOfSet =
+    (metadata.ownerReferences ?? []).some(({ kind }) => kind === 'ApplicationSet') && !isFrozen(application);
+  return isAutoSyncOn(fieldOf(spec, 'syncPolicy', 'automated')) || !isEnded || isOfSet;
 }
 
 function askedAbout(held: readonly HeldBack[], is: Thing): Reaction[] {

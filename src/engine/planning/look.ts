@@ -82,7 +82,7 @@ export async function lookAt(
     ...situationOf(instance, out),
     ...(typeof namespace.value === 'string' && namespace.value !== '' && { about: namespace.value }),
     ...(own === undefined && out.included && { included: namespacesEndedBy(action, out.included, out.catalogue) }),
-    ...(out.included?.has('argocd/freeze') === true && { hasProtection: true }),
+    ...(out.included?.has('argocd/freeze') === true && { includesFreeze: true }),
   };
   const confines = { name: out.target, ...(out.namespaces && { namespaces: out.namespaces }) };
   const parsed = action.input.safeParse(rendered.value);

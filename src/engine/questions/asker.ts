@@ -75,7 +75,7 @@ export class Asker {
     const earlier = ask.takesEarlierYes ? yesToEarlierPlan(question, this.#with) : undefined;
     if (earlier) {
       // the resume has loaded what that question showed, and only that is approved
-      const because = `the plan has changed since ${earlier.answer.by} said yes. drctl does what was approved, and asks about the rest at its step`;
+      const because = `the plan has changed since ${earlier.answer.by} said yes. That yes covers only what it was given for. A step with anything new asks again`;
       this.#with.host.tell({ code: 'warning', level: 'warning', data: { because } });
       return earlier.answer;
     }

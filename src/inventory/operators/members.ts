@@ -1,6 +1,7 @@
 import { commandLine } from '../../model/quote.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import { numberAt } from '../fields.ts';
+import type { ClaimMarks } from '../persistent-volume.ts';
 import { operatorOf } from './index.ts';
 
 /** Of these claims of a database, those for which its resource has no member or no volume, or among which its operator would pick. */
@@ -59,6 +60,20 @@ export function madeEarlyText(database: KubeObject, renewed: readonly string[]):
 
 /** A label that a person puts on a claim: it is of no member of its database. The claim and its volume stay. */
 export const LEFT_OUT = 'drctl/left-out';
+
+/** `marks` are those of a member of that name. While a claim has a label of the operator, the operator may take it all the same. */
+export function isLeftOut({ labels = {} }: Pick<ClaimMarks, 'labels'>, marks: ClaimMarks): boolean {
+  return labels[LEFT_OUT] === 'true' && Object.keys(marks.labels ?? {}).every((key) => labels[key] === undefined);
+}
+
+/** Whether the operator of this database takes that claim for one of its own. */
+export function isMemberOf(
+  database: KubeObject,
+  claim: Pick<ClaimMarks, 'labels'> & { readonly name: string },
+): boolean {
+  const marks = operatorOf(database)?.marksOf(database, claim.name);
+  return marks !== undefined && !isLeftOut(claim, marks);
+}
 
 /** The command that sets that label. It also takes away the labels by which the operator finds a claim. */
 export function leaveOutLine(database: KubeObject, claims: readonly string[]): string {

@@ -44,7 +44,7 @@ it('quorum/check starts no member whose second disk is empty', async () => {
 
 it.each([
   [{}, true],
-  [{ hasProtection: true as const }, false],
+  [{ includesFreeze: true as const }, false],
 ])('pv/rebind warns before it stops a set of Argo CD, in a run with %j: %s', async (more, warns) => {
   const annotations = { 'argocd.argoproj.io/tracking-id': 'bus:apps/StatefulSet:shop/kafka' };
   const { objects, volumes } = world({ data: AFTER });
