@@ -56,6 +56,13 @@ describe('covered', () => {
     expect(verdict.covered ? 'covered' : verdict.why).toBe(expected);
   });
 
+  it('covers a freeze whose note keeps another policy, and no other value', () => {
+    const noting = (key: string, note: string) => writeBox('a', {}, { metadata: { annotations: { [key]: note } } });
+    const isCovered = (key: string): boolean =>
+      coverStep([item('a', noting(key, 'new'))], [{ items: [item('a', noting(key, 'old'))] }], [], verbs).covered;
+    expect(['drctl/freeze', 'other'].map(isCovered)).toEqual([true, false]);
+  });
+
   it('covers a request that a controller has written over, only while it is meant for the same thing', () => {
     const [first, second] = ['first', 'second'].map((meantFor) => ({ ...on('a'), meantFor })) as [Change, Change];
     const approved = [{ items: [item('a', first)] }];

@@ -2,20 +2,21 @@ import { expect, it } from 'vitest';
 import { Bench, runbookOf } from './world/bench.ts';
 import { answers } from './world/host.ts';
 
-const NOBODY = { script: answers({ confirm: 'nobody', moved: 'nobody' }) };
+const NOBODY = { script: answers({ confirm: 'nobody', protect: 'nobody', moved: 'nobody' }) };
 
 /** The run has paused at its first question, and somebody has said yes from another terminal, as `drctl answer` writes it. */
-async function answered(): Promise<Bench> {
+async function answered(before: (bench: Bench) => void = () => undefined, twice = false): Promise<Bench> {
   const bench = new Bench(
     runbookOf({
       p: {
-        keep: { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on', d: 'on' } } },
+        keep: { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on', d: 'on' }, twice } },
         later: { with: { boxes: { c: 'on' }, risk: 'disruptive' } },
       },
     }),
   );
   for (const box of ['a', 'b']) bench.world.set(box, {});
   for (const box of ['c', 'd']) bench.world.set(box, { first: 'on' });
+  before(bench);
   await bench.run(NOBODY);
   const [{ question } = { question: undefined }] = bench.state().openQuestions;
   const { driver } = bench.request({ account: 'bob' });
@@ -63,4 +64,29 @@ it('nor where the resume leaves a step out', async () => {
   bench.world.set('a', { first: 'on' });
   expect(await bench.resume({ ...NOBODY, skip: { later: 'not now' } })).toMatchObject({ exit: 'paused' });
   expect(isOn(bench, 'b')).toBe(false);
+  // the skip stays with the run, and still nobody has agreed to it
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
+  expect(isOn(bench, 'b')).toBe(false);
+});
+
+it('an object that needs one more change still gets the approved one first', async () => {
+  const bench = await answered(({ world }) => world.set('a', { second: 'on' }), true);
+  bench.world.set('a', { second: 'off' });
+  expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
+  expect(bench.world.boxes.get('a')?.fields).toEqual({ first: 'on', second: 'off' });
+});
+
+it.each([
+  ['comes', true, 'run:confirm'],
+  ['goes', false, undefined],
+])('the approved protection is done where a right of a later step %s before the resume', async (_, lacked, asked) => {
+  const bench = await answered(({ world }) => {
+    world.set('c', { first: 'off' });
+    world.isDenied = (box) => lacked && (box ?? 'c') === 'c';
+  });
+  expect(bench.state().answers.map(({ kind }) => kind)).toEqual([lacked ? 'protect' : 'confirm']);
+  bench.world.isDenied = (box) => !lacked && (box ?? 'c') === 'c';
+  await bench.resume(NOBODY);
+  expect(['a', 'b', 'c'].map((box) => isOn(bench, box))).toEqual([true, true, false]);
+  expect(bench.host.questions.at(-1)).toBe(asked);
 });

@@ -1,6 +1,7 @@
+import { textAt } from '../../inventory/fields.ts';
 import { covers, RISKS, type Change, type Item, type Scope } from '../../model/change.ts';
-import { onlyJoins } from '../../model/hold-mark.ts';
-import type { Json } from '../../model/json.ts';
+import { HOLD_NOTES, onlyJoins } from '../../model/hold-mark.ts';
+import { type Json, merged } from '../../model/json.ts';
 import { objectKeyOf } from '../../model/object-ref.ts';
 import { isShown } from './foreseen.ts';
 
@@ -103,7 +104,15 @@ function uncovered(item: Item, left: Left): Change[] {
 /** Somebody else, or an earlier step, may have stopped the object since the approval. Then only the mark is left to write. */
 function isCoveredBy(approved: Change, later: Change): boolean {
   const isMarkOnly = effectKeyOf(approved) === effectKeyOf(later) && onlyJoins(later, approved);
-  return sameEffect(isMarkOnly ? { ...approved, risk: later.risk, after: later.after } : approved, later);
+  if (isMarkOnly) return sameEffect({ ...approved, risk: later.risk, after: later.after }, later);
+  return sameEffect(approved, later) || (later.risk === 'safe' && sameEffect(withAnyNote(approved), later));
+}
+
+/** The note of a freeze keeps the sync policy that was there. Somebody may have changed that policy since, and the freeze is still the same. */
+function withAnyNote(change: Change): Change {
+  if (textAt(change.after, 'metadata', 'annotations', HOLD_NOTES.freeze) === undefined) return change;
+  const annotations = { [HOLD_NOTES.freeze]: { $knownAfter: 'the policy at its turn' } };
+  return { ...change, after: merged(change.after, { metadata: { annotations } }) };
 }
 
 /** Equal by object, written fields and risk; a hole equals what filled it. What follows from it must have been shown. */

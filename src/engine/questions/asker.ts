@@ -11,7 +11,7 @@ import type { Surroundings } from './card.ts';
 import type { Drain } from '../drain.ts';
 import { type Ask, questionOf } from './question.ts';
 import type { Recorder } from '../performing/recorder.ts';
-import { standingAnswer, yesToEarlierPlan } from './standing-answers.ts';
+import { standingAnswer, unusedYes } from './standing-answers.ts';
 
 /** What answers without a person: flags on the command line, the scenario of a drill. Undefined: a person must. */
 export type Standing = (question: Question) => Answer | undefined;
@@ -72,8 +72,8 @@ export class Asker {
   async ask(ask: Ask): Promise<Answer | undefined> {
     const { approvals, recorder } = this.#with;
     const question = questionOf(ask, this.#with);
-    const earlier = ask.takesEarlierYes ? yesToEarlierPlan(question, this.#with) : undefined;
-    if (earlier) {
+    const earlier = ask.answeredBy && unusedYes(this.#with);
+    if (earlier && ask.answeredBy?.includes(earlier.kind) && earlier.subject !== question.subject) {
       // the resume has loaded what that question showed, and only that is approved
       const because = `the plan has changed since ${earlier.answer.by} said yes. That yes covers only what it was given for. A step with anything new asks again`;
       this.#with.host.tell({ code: 'warning', level: 'warning', data: { because } });
@@ -110,9 +110,21 @@ export class Asker {
   async #answerTo(question: Question, ask: Ask, plan: Digest | undefined): Promise<Answer | undefined> {
     const earlier = standingAnswer(question, { ...this.#with, used: this.#used });
     if (!earlier) return this.#enter(question, ask, plan);
+    this.#tellOfNewNote(question, earlier.seq);
     // Whoever said yes from another terminal could not name the plan that it covers: the next resume must find it.
     if (plan !== undefined && earlier.plan === undefined) return this.#record(question, earlier.answer, plan);
     return earlier.answer;
+  }
+
+  /** An answer is about the Changes of its question. What the step warns of may have changed since. */
+  #tellOfNewNote({ id, step, card }: Question, answeredAt: number): void {
+    const asked = this.#with.recorder
+      .lines()
+      .flatMap(({ seq, event }) => (seq < answeredAt && event.type === 'question.asked' ? event.question : []))
+      .findLast((one) => one.id === id);
+    if (card?.mind === undefined || card.mind === asked?.card?.mind) return;
+    const because = `this is new since the answer, which still counts: ${card.mind}`;
+    this.#with.host.tell({ code: 'warning', level: 'warning', ...(step !== undefined && { step }), data: { because } });
   }
 
   /** A word from another terminal to an open question; it is journaled when this resolves. A text: why it is no answer. */

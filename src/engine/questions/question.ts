@@ -26,8 +26,8 @@ export interface Ask {
   readonly unforeseen?: boolean;
   /** What a yes covers from then on. It is kept before anybody is asked, and the answer names it. */
   readonly approves?: readonly PlannedPhase[];
-  /** It is about the whole run, and each step asks again about what was not approved. So a yes to an earlier plan may count. */
-  readonly takesEarlierYes?: boolean;
+  /** It is about the whole run, and each step asks again about what was not approved. So an unused yes to an earlier question of these kinds answers it. */
+  readonly answeredBy?: readonly QuestionKind[];
   /** It cannot wait: the question on screen is withdrawn, and asked again afterwards. */
   readonly urgent?: boolean;
   /** While true it makes way for every other question, and may stay unanswered: a task that is not due yet. */

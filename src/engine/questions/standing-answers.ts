@@ -52,19 +52,21 @@ export function stands(
 }
 
 /**
- * A yes from another terminal to this question as it was then, on which nothing has acted yet. A deletion changes the plan all the time. To ask
- * again would leave the approved volumes unprotected, perhaps after each answer. After an edit of the runbook, a person must read the plan again.
+ * A yes from another terminal to the whole plan, or to its protection alone, on which nothing has acted yet. A deletion changes plans and rights
+ * all the time. To ask again would leave the approved volumes unprotected, perhaps after each answer.
+ * Once somebody has edited the runbook or left a step out, a person must read the plan again.
  */
-export function yesToEarlierPlan(
-  { kind, subject }: Question,
-  now: Who & { readonly recorder: Pick<Recorder, 'state'> },
+export function unusedYes(
+  now: Who & { readonly recorder: Pick<Recorder, 'state' | 'lines'> },
 ): AnsweredQuestion | undefined {
   const { state } = now.recorder;
-  const last = state.answers.findLast((one) => one.step === undefined && one.kind === kind);
+  const last = state.answers.findLast(({ step, kind }) => step === undefined && ['confirm', 'protect'].includes(kind));
   if (last?.answer.value !== 'yes' || last.answer.via !== 'inbox' || last.shown === undefined) return undefined;
-  const isEdited = state.answers.some((one) => one.seq > last.seq && one.kind === 'definition');
-  const isUnused = !state.actedSince(last.seq) && last.subject !== subject;
-  return isUnused && !isEdited && stands(last, state, now) ? last : undefined;
+  const isEdited = state.answers.some(({ seq, kind }) => seq > last.seq && kind === 'definition');
+  const isCut = now.recorder
+    .lines()
+    .some(({ seq, event }) => seq > last.seq && event.type === 'run.taken' && event.skip);
+  return !state.actedSince(last.seq) && !isEdited && !isCut && stands(last, state, now) ? last : undefined;
 }
 
 export function isOfEditedStep({ step, seq }: AnsweredQuestion, state: Pick<RunState, 'opened' | 'replaced'>): boolean {

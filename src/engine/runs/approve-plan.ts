@@ -49,7 +49,7 @@ export async function approvePlan(
 /** `moved`: the plan as it is now, where the one that was reviewed is another. */
 function planQuestion(
   plan: Plan,
-  context: Pick<RunContext, 'target' | 'runbook' | 'recorder' | 'skip' | 'skipNow'>,
+  context: Pick<RunContext, 'target' | 'runbook' | 'recorder' | 'skip'>,
   moved: Plan | undefined,
   outlook: Outlook,
 ): Ask {
@@ -63,7 +63,7 @@ function planQuestion(
     text: `${notYet(outlook)}${leftOutText(context.skip)}Start this on ${context.target.name}?${carriedNote(context.recorder.state)}${note}`,
     card: planCard(plan, context.target.name, differences),
     approves: plan.phases,
-    takesEarlierYes: Object.keys(context.skipNow ?? {}).length === 0,
+    answeredBy: ['confirm'],
   };
 }
 
@@ -76,7 +76,7 @@ function notYet({ blocked: [first, ...more], protection }: Outlook): string {
   if (!first) return '';
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more step')})`;
   const protects = protection.length > 0;
-  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects what it can, and then ' : ''}stops at that step. `;
+  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects what it can, and then ' : ''}stops at that step until that is cleared. After that, it goes on with the whole plan. `;
 }
 
 function planCard(plan: Plan, target: string, differences: readonly string[]): Card {

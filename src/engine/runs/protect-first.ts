@@ -219,7 +219,7 @@ function protectQuestion(
       whenNo: 'nothing is changed, and volumes with policy Delete stay in danger',
     },
     approves: alone(...steps),
-    takesEarlierYes: true,
+    answeredBy: ['protect', 'confirm'],
   };
 }
 

@@ -21,7 +21,8 @@ import {
   type DriveRequest,
   type RunRequest,
 } from './drive.ts';
-import { environmentOf } from '../planning/environment.ts';
+import { baseOf, environmentOf } from '../planning/environment.ts';
+import { unusedYes } from '../questions/standing-answers.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { planLease } from '../cluster/lease.ts';
 import type { Ending, RunResult } from './outcome.ts';
@@ -106,9 +107,22 @@ export async function approve(
   const { missing, blocked } = lackingOf(plan, context, request);
   const protection = missing.length + blocked.length === 0 ? [] : await protectionIn(plan, request);
   if (missing.length > 0) await protectOnly(plan, protection, missing, context);
-  else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection })) return undefined;
+  else if (
+    (await protectAsApproved(plan, context, request)) &&
+    (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection }))
+  )
+    return undefined;
   if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
   return withUnprotected(endingNow(context, false), context, openProtection(plan), plan);
+}
+
+/** Somebody has said yes to the protection alone, and the missing rights have come since. That does not wait for the next question. False: the run drains. */
+async function protectAsApproved(plan: Plan, context: RunContext, request: DriveRequest): Promise<boolean> {
+  if (unusedYes({ ...context, operator: context.asker.operator })?.kind !== 'protect') return true;
+  await context.lease.hold();
+  const steps = await protectionIn(plan, request);
+  const approved = steps.filter(({ id }) => context.approvals.of(id, baseOf(id)).items.length > 0);
+  return protect(approved, plan, context);
 }
 
 /**

@@ -221,13 +221,19 @@ function assertBudget(planned: Pick<PlannedStep, 'items'>, { recorder, runbook }
   withinBudget(changesOf(planned), spentChanges(recorder.state), runbook.budget);
 }
 
-/** A step that protects may find new objects after its approval. Returns the approved items that are ready: drctl does them before it asks about the new ones. */
+/** A step that protects may find new objects after its approval. Returns the approved Changes that are ready: drctl does them before it asks about the new ones. */
 function approvedProtection(planned: PlannedStep, { instance, context, regressed }: StepLoop): readonly Item[] {
   if (!planned.protects || regressed || instance.step.rollout) return [];
   const verdict = verdictOn(planned, instance, context);
   if (verdict.covered) return [];
   const open = new Set(verdict.changes);
-  const items = planned.items.filter(({ changes, ready }) => ready > 0 && !changes.some((one) => open.has(one)));
+  const items = planned.items.flatMap((item): Item[] => {
+    // an Application that has begun a sync still loses its auto-sync
+    const firstNew = item.changes.findIndex((one) => open.has(one));
+    const changes = firstNew < 0 ? item.changes : item.changes.slice(0, firstNew);
+    const ready = Math.min(item.ready, changes.length);
+    return ready > 0 ? [{ ...item, changes, ready }] : [];
+  });
   if (items.length === 0 || !verdictOn({ ...planned, items }, instance, context).covered) return [];
   assertBudget({ items }, context);
   return items;

@@ -59,6 +59,8 @@ export class ToyWorld {
   leaseWrites = 0;
   /** Whether the caller may have Leases at all. */
   leases = true;
+  /** Whether a review of the right to write that box says no. */
+  isDenied: (box: string | undefined) => boolean = () => false;
   /** Milliseconds after a write until a box is ready. */
   readyAfter = 0;
   reads = 0;
@@ -132,7 +134,10 @@ export class ToyWorld {
       list: async () => objects(),
       facts: async (_version, _kind, _options, factsOf) => objects().map(factsOf),
       resource: async () => undefined,
-      access: async ({ kind }) => ({ allowed: kind !== 'Lease' || this.leases, reason: '' }),
+      access: async ({ kind, name }) => ({
+        allowed: kind === 'Lease' ? this.leases : !this.isDenied(name),
+        reason: '',
+      }),
       dryRun: async () => ({ refused: 'not here', status: 501 }),
     };
   }
