@@ -78,7 +78,7 @@ function actOf(live: KubeObject, written: KubeObject): string | undefined {
   const [before = 1, after = 1] = [live, written].map((one) => numberAt(one, 'spec', 'replicas'));
   if (after === 0 && before > 0) return `stops ${metadata.name}`;
   if (after < before && kind === 'StatefulSet') return `stops members of ${metadata.name}`;
-  // drctl has asked when it stopped the program. Whoever else has stopped it may need it to stay so
+  // a person may have stopped it on purpose. If drctl has stopped it, the note says so
   if (before === 0 && after > 0 && !Object.keys(metadata.annotations ?? {}).includes(REPLICAS_NOTE))
     return `starts ${metadata.name}`;
   return changes('spec', 'template') ? `changes ${metadata.name}` : undefined;

@@ -71,7 +71,7 @@ export function stillRunningText(pods: readonly PodFacts[]): string | undefined 
   return `Users may write to the old volumes as soon as these are back, through pods that still run then. Running now: ${which}`;
 }
 
-/** A deployer that heals starts a set again that this step has stopped. The run then stops half-way. */
+/** This step stops sets, and a deployer with self-healing starts them again. The run then stops half-way. */
 export function deployedText(
   sets: readonly SetFacts[],
   items: readonly Item[],

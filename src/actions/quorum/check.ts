@@ -255,11 +255,11 @@ function planReady(given: Input, states: readonly MemberState[]): Planned {
   };
 }
 
-/** The names of a cluster are known only inside it. There, the name of a member is also unknown while its pod is missing. */
+/** The DNS names of a cluster work only inside it. This is only a warning: inside, the name of a member is unknown too while its pod is missing. */
 function unknownHostText({ url = '' }: Input, states: readonly MemberState[]): string | undefined {
   const isUnknown = states.every(({ says }) => /ENOTFOUND|EAI_AGAIN/.test(says));
   return isUnknown
-    ? `This machine does not know the host of ${url}. If that stays so once the members run, the run waits there, and a run cannot change its parameters. From outside the cluster, use ${PROXY_FORM}`
+    ? `This machine does not know the host of ${url}. If the host is still unknown after the members have started, the run waits. You cannot change a parameter of a run. From outside the cluster, use ${PROXY_FORM}`
     : undefined;
 }
 

@@ -62,8 +62,8 @@ export function startedByParent(was: Thing | undefined, is: Thing, view: Cluster
 }
 
 /**
- * The sync of a parent writes each ApplicationSet that differs from Git, and the set may then drop any of its Applications. Their claims
- * are asked about by the rule of deployers. Policy Retain helps neither another cluster nor data that is on no claim.
+ * The sync of a parent writes each ApplicationSet that differs from Git, and the set may then drop any of its Applications. The rule
+ * of deployers asks about their claims. This one asks about other clusters, and about data that is on no claim.
  */
 export function droppedBySets(was: Thing | undefined, is: Thing, view: ClusterView): Reaction[] {
   if (!beginsToSync(was, is)) return [];
@@ -71,10 +71,10 @@ export function droppedBySets(was: Thing | undefined, is: Thing, view: ClusterVi
     .filter(({ object }) => object.kind === 'ApplicationSet')
     .flatMap((set) =>
       view.ownedBy(set.object.metadata.uid).flatMap((child) => {
-        const why = `${nameOf(set)} differs from Git. Once ${nameOf(is)} has written it, it may delete ${nameOf(child)}`;
+        const why = `${nameOf(set)} differs from Git. After the sync of ${nameOf(is)}, the set may delete ${nameOf(child)}`;
         return [
           ...deletedForOthers(child, view).map((one) => ({ ...one, through: `${why}, and ${one.through}` })),
-          ...(cascades(child) ? outsideOf(child, 'all', `${why}, with all that this has deployed`) : []),
+          ...(cascades(child) ? outsideOf(child, 'all', `${why}, with all that the Application has deployed`) : []),
         ];
       }),
     );

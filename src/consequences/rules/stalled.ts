@@ -132,8 +132,8 @@ export function afterPodsEnd(workload: Thing, view: ClusterView): Reaction[] {
 }
 
 /**
- * Only an Application above it waits for another one to go, and only while its own deletion or sync goes on. A freeze ends these from the top
- * down. A question about that would leave the deletion running.
+ * Only a parent waits for an Application to go, and only while the parent still deletes or syncs. A freeze stops parents first, so it gets no
+ * question here. The deletion would go on during that question.
  */
 function waitingFor(child: Thing, held: readonly HeldBack[], view: ClusterView): HeldBack[] {
   const waits = (found: Thing): boolean => {

@@ -76,7 +76,7 @@ function notYet({ blocked: [first, ...more], protection }: Outlook): string {
   if (!first) return '';
   const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'more step')})`;
   const protects = protection.length > 0;
-  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects what it can, and then ' : ''}stops at that step until that is cleared. After that, it goes on with the whole plan. `;
+  return `This run ${protects ? 'can protect, not yet recover' : 'cannot finish yet'}: ${first.title} is blocked: ${first.because}${others}. If you say yes, drctl ${protects ? 'protects what it can, and then ' : ''}stops at that step. When the step is no longer blocked, drctl goes on with the whole plan. `;
 }
 
 function planCard(plan: Plan, target: string, differences: readonly string[]): Card {
