@@ -59,6 +59,15 @@ const FOUND: readonly [string, Story, Outcome['end']][] = [
     },
     'stopped rightly',
   ],
+  [
+    'a restored claim is deleted again, and its volume is kept',
+    {
+      ...story(1, { what: 'claim is deleted under its pod', claim: 0, at: 1 }),
+      hasSet: true,
+      picks: [0, 0, 2, 1],
+    },
+    'data is back',
+  ],
 ];
 
 it.concurrent.each(FOUND)('%s', async (_, told, end) => {

@@ -11,7 +11,7 @@ import { type Bench, nextChange } from '../actions/law-bench.ts';
 import type { Shop } from './shop.ts';
 
 const COMMAND = /kubectl (?:-n \S+ )?(patch|delete) (pv|pvc|pod|restores\.velero\.io)((?: [a-z\d][\w.-]*)+)/g;
-const REBIND = 'point the claims back at them (pv/rebind)';
+const REBIND = /point the claims back at them \(pv\/rebind\)|put the claims back on their old volumes/;
 const KEEP_ALL = 'first keep all disks of shop';
 const SELECT = 'give this step a selector';
 const RESOURCE = { pv: RESOURCES.volumes, pvc: RESOURCES.claims, pod: RESOURCES.pods, 'restores.velero.io': RESTORES };
@@ -44,7 +44,7 @@ export class OnCall {
   /** Lines that change something when they are typed. */
   choicesIn(planned: Planned): string[] {
     const lines = planned.effect === 'blocked' ? planned.next : [planned.because ?? ''];
-    if (lines[0]?.includes(REBIND)) return lines.slice(0, 1);
+    if (REBIND.test(lines[0] ?? '')) return lines.slice(0, 1);
     if (lines[0]?.includes(KEEP_ALL)) return [lines.join('\n')];
     return lines.filter((line) =>
       line.includes(SELECT)
@@ -70,9 +70,7 @@ export class OnCall {
     const claims = /uses: pv\/set-aside.*claims: \[(.*?)\]/.exec(line)?.[1];
     if (claims !== undefined) return this.#carryOut(pvSetAside, { claims: claims.split(', ') });
     if (line.includes(SELECT)) [this.#only] = this.#withoutDisk();
-    return line.includes(REBIND)
-      ? this.#carryOut(pvRebind, { claims: this.#released(), newClaims: 'replace' })
-      : undefined;
+    return REBIND.test(line) ? this.#carryOut(pvRebind, { claims: this.#released(), newClaims: 'replace' }) : undefined;
   }
 
   #withoutDisk(): string[] {
