@@ -40,3 +40,17 @@ it.each([
   const end = { run: 'r1', outcome: 'paused', exit: 'paused', because, waitingFor: [], state } as const;
   expect(resultText(end, { width: 80, colour: false })).toMatch(head);
 });
+
+it('the last screen of a recovery says when a step saw what it has noted', () => {
+  const state = stateOf(
+    linesOf([
+      opened(),
+      { type: 'step.began', step: 'start', when: true },
+      { type: 'step.ended', step: 'start', end: 'done', because: '', mind: 'Deployment web has 0 replicas' },
+      { type: 'run.proved', findings: [{ state: 'ok', text: '1 of 1 pods are ready' }] },
+      { type: 'run.ended', outcome: 'succeeded', because: '' },
+    ]),
+  );
+  const end = { run: 'r1', outcome: 'succeeded', exit: 'done', because: '', waitingFor: [], state } as const;
+  expect(resultText(end, { width: 80, colour: false })).toMatch(/^NOTE +Seen at [\d:]+Z: Deployment web has 0/m);
+});

@@ -84,14 +84,19 @@ function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean
 }
 
 /** The first warning about a Change of each step, and what the step itself has noted. */
-function noteTexts({ steps }: RunState): string[] {
-  const texts = Object.values(steps).flatMap(({ changes, mind, regressed }) => {
+function noteTexts({ steps, proof, updatedAt }: RunState): string[] {
+  const now = Date.parse(updatedAt);
+  const dates = new Map<string, string>();
+  const texts = Object.values(steps).flatMap(({ changes, mind, regressed, finishedAt = updatedAt }) => {
     // a step that has changes again will note anew
     const note = regressed === undefined ? mind : undefined;
+    // nobody has looked again: a later step or a person may have ended what it tells of
+    if (note !== undefined && (proof !== undefined || now - Date.parse(finishedAt) > 60_000))
+      dates.set(note, `Seen at ${minuteText(finishedAt, now)}: `);
     const [first, ...more] = changes.flatMap(({ result }) => warningIn(result) ?? []);
     return [first === undefined || more.length === 0 ? first : `${first} (and ${more.length} more like it)`, note];
   });
-  return [...new Set(texts.flatMap((text) => (text === undefined ? [] : sentence(text))))];
+  return [...new Set(texts.flatMap((text) => (text === undefined ? [] : `${dates.get(text) ?? ''}${sentence(text)}`)))];
 }
 
 function becauseOf({ because, state }: RunResult): string {
