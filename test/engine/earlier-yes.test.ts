@@ -11,11 +11,12 @@ async function answered(before: (bench: Bench) => void = () => undefined, twice 
       p: {
         keep: { uses: 'toy/keep', with: { boxes: { a: 'on', b: 'on', d: 'on' }, twice } },
         later: { with: { boxes: { c: 'on' }, risk: 'disruptive' } },
+        last: { with: { boxes: { e: 'on' } } },
       },
     }),
   );
   for (const box of ['a', 'b']) bench.world.set(box, {});
-  for (const box of ['c', 'd']) bench.world.set(box, { first: 'on' });
+  for (const box of ['c', 'd', 'e']) bench.world.set(box, { first: 'on' });
   before(bench);
   await bench.run(NOBODY);
   const [{ question } = { question: undefined }] = bench.state().openQuestions;
@@ -59,14 +60,21 @@ it('that yes does not count for another plan after thirty minutes', async () => 
   expect(isOn(bench, 'b')).toBe(false);
 });
 
-it('nor where the resume leaves a step out', async () => {
-  const bench = await answered();
-  bench.world.set('a', { first: 'on' });
-  expect(await bench.resume({ ...NOBODY, skip: { later: 'not now' } })).toMatchObject({ exit: 'paused' });
-  expect(isOn(bench, 'b')).toBe(false);
+it('where the resume leaves the protection out, that yes covers nothing else', async () => {
+  const bench = await answered(({ world }) => world.set('c', { first: 'off' }));
+  expect(await bench.resume({ ...NOBODY, skip: { keep: 'not now' } })).toMatchObject({ exit: 'paused' });
   // the skip stays with the run, and still nobody has agreed to it
   expect(await bench.resume(NOBODY)).toMatchObject({ exit: 'paused' });
-  expect(isOn(bench, 'b')).toBe(false);
+  expect(['a', 'b', 'c'].map((box) => isOn(bench, box))).toEqual([false, false, false]);
+});
+
+it('where the resume leaves another step out, the protection is done, and the plan is asked about again', async () => {
+  const bench = await answered(({ world }) => world.set('e', { first: 'off' }));
+  for (const skip of [{ later: 'not now' }, {}]) {
+    expect(await bench.resume({ ...NOBODY, skip })).toMatchObject({ exit: 'paused' });
+    expect(bench.host.asked.at(-1)?.text).toContain('LEFT OUT: later');
+    expect(['a', 'b', 'e'].map((box) => isOn(bench, box))).toEqual([true, true, false]);
+  }
 });
 
 it('an object that needs one more change still gets the approved one first', async () => {

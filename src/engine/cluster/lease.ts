@@ -8,6 +8,7 @@ import type { Driver, RunStore } from '../../ports/run-store.ts';
 import {
   CANNOT_SEE,
   inHurry,
+  isForbidden,
   isUnanswered,
   type KubeName,
   type KubeObject,
@@ -135,7 +136,7 @@ export async function planLease(world: ReadWorld, store: Pick<RunStore, 'read'>,
     Promise.all(asked.map((one) => world.kube('cluster').access({ ...one, apiVersion, kind, namespace }))),
   ).catch((error: unknown) => {
     // the run tries to take it anyway, and says so if it may not
-    if (isUnanswered(error)) return [];
+    if (isUnanswered(error) || isForbidden(error)) return [];
     throw error;
   });
   return reviews.every((one) => one.allowed)

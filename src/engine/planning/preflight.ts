@@ -13,7 +13,7 @@ import {
 } from '../../model/plan.ts';
 import type { ChangeKind, Permission } from '../../ports/change-kind.ts';
 import { resourcesOf } from '../../ports/disks.ts';
-import { type AccessQuery, isTooSlow, isUnanswered, type ReadWorld } from '../../ports/read-world.ts';
+import { type AccessQuery, isForbidden, isTooSlow, isUnanswered, type ReadWorld } from '../../ports/read-world.ts';
 import { kindOf } from './kind-of.ts';
 import type { ReadAhead } from './reads-ahead.ts';
 
@@ -225,7 +225,9 @@ async function reviewed(permission: Permission, world: ReadWorld, onTooSlow?: ()
       : await world.kube(permission.endpoint).access(permission.access);
   } catch (error) {
     if (isTooSlow(error)) onTooSlow?.();
-    return { allowed: isTooSlow(error), reason: `${NOT_ASKED}${messageOf(error)}`, isUnanswered: isUnanswered(error) };
+    // who may not ask about a right may still have it
+    const isOpen = isUnanswered(error) || isForbidden(error);
+    return { allowed: isTooSlow(error), reason: `${NOT_ASKED}${messageOf(error)}`, isUnanswered: isOpen };
   }
 }
 

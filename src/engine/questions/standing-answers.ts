@@ -63,10 +63,18 @@ export function unusedYes(
   const last = state.answers.findLast(({ step, kind }) => step === undefined && ['confirm', 'protect'].includes(kind));
   if (last?.answer.value !== 'yes' || last.answer.via !== 'inbox' || last.shown === undefined) return undefined;
   const isEdited = state.answers.some(({ seq, kind }) => seq > last.seq && kind === 'definition');
-  const isCut = now.recorder
+  const isUnused = !state.actedSince(last.seq) && !isEdited && !isCut(last, now.recorder);
+  return isUnused && stands(last, state, now) ? last : undefined;
+}
+
+/** A resume has left a step out before anything had acted on this yes to the plan. Nobody has said yes to the plan without that step. */
+export function isCut(yes: AnsweredQuestion, recorder: Pick<Recorder, 'lines'>): boolean {
+  const next = recorder
     .lines()
-    .some(({ seq, event }) => seq > last.seq && event.type === 'run.taken' && event.skip);
-  return !state.actedSince(last.seq) && !isEdited && !isCut && stands(last, state, now) ? last : undefined;
+    .find(
+      ({ seq, event }) => seq > yes.seq && (event.type === 'run.taken' ? event.skip : event.type === 'changes.began'),
+    );
+  return next?.event.type === 'run.taken';
 }
 
 export function isOfEditedStep({ step, seq }: AnsweredQuestion, state: Pick<RunState, 'opened' | 'replaced'>): boolean {

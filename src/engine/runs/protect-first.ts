@@ -35,6 +35,17 @@ export function lackingIn(plan: Plan, phases: readonly Phase[]): Lacking {
   };
 }
 
+/** The same for a run that is open. */
+export function lackingOf(
+  plan: Plan,
+  { recorder }: Pick<RunContext, 'recorder'>,
+  { runbook, untilPhase }: DriveRequest,
+): Lacking {
+  const { missing, blocked } = lackingIn(plan, phasesUntil(runbook, untilPhase));
+  // one that a person has left out is as blocked as before, and nobody is asked again
+  return { missing, blocked: blocked.filter(({ id }) => recorder.state.steps[id]?.end !== 'skipped') };
+}
+
 /**
  * The steps that keep volumes, take snapshots and stop deployers, as far as the caller may do what they plan. They run first
  * where later steps lack something: data does not wait for a right, a file or a definition. In the order of the runbook.

@@ -23,13 +23,14 @@ import { baseOf } from '../planning/environment.ts';
 import { stopsWriters } from '../planning/look.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
 import { onlyProtects } from './lanes.ts';
-import { hasOnlyProtected } from './protect-first.ts';
+import { approvedProtectionIn } from './protect-approved.ts';
+import { hasOnlyProtected, protect } from './protect-first.ts';
 import { isHoldOver, wasDone } from '../steps/hold-span.ts';
 import { markHoldsAgain } from './holds-again.ts';
 import { endedInstances, findRegressed } from './regressed.ts';
-import { approve, begunAtAll, driverWordOf, planInRun, protectFirst } from './run.ts';
+import { approve, begunAtAll, driverWordOf, planInRun, protectFirst, restingEarly } from './run.ts';
 import { tellOfApproved } from './still-approved.ts';
-import { stands } from '../questions/standing-answers.ts';
+import { isCut, stands } from '../questions/standing-answers.ts';
 
 export interface ResumeRequest extends RunRequest, Compared {
   readonly takeOver: boolean;
@@ -101,9 +102,16 @@ async function prepare(context: RunContext, request: ResumeRequest): Promise<End
   await context.approvals.load(approvedPlans(context.recorder.state, request));
   if (!(await knownServers(identity, context)) || !(await sameDefinition(context, request)))
     return endingNow(context, false);
-  const plan = await planAnew(identity, context, request);
-  const mustAsk = plan && (plan.missing.length > 0 || !isApproved(context, request));
-  const declined = mustAsk ? await approve(plan, context, request) : undefined;
+  const mustAsk = (one: Plan): boolean => one.missing.length > 0 || !isApproved(context, request);
+  let plan = await planAnew(identity, context, request);
+  const approved = plan && mustAsk(plan) ? await approvedProtectionIn(plan, context, request) : [];
+  if (plan && approved.length > 0) {
+    await context.lease.hold();
+    if (!(await protect(approved, plan, context))) return restingEarly(plan, context);
+    // the question must not show what is done by now
+    plan = await planInRun(context, { ...request, isUrgent: true }, identity);
+  }
+  const declined = plan && mustAsk(plan) ? await approve(plan, context, request) : undefined;
   if (declined) return declined;
   if (begunAtAll(context.recorder.state)) await context.lease.hold();
   await holdsFirst(context);
@@ -194,7 +202,9 @@ function isApproved(context: Pick<RunContext, 'recorder'>, request: ResumeReques
   const { state } = context.recorder;
   const isYes = ({ kind, step, answer }: RunState['answers'][number]): boolean =>
     kind === 'confirm' && step === undefined && answer.value === 'yes';
-  return state.actedSince(state.carriedTo) && state.answers.some((one) => isYes(one) && stands(one, state, request));
+  const counts = (one: RunState['answers'][number]): boolean =>
+    isYes(one) && stands(one, state, request) && !isCut(one, context.recorder);
+  return state.actedSince(state.carriedTo) && state.answers.some(counts);
 }
 
 /** Holds that were established come first: nothing is written under a freeze that has unfrozen meanwhile. */

@@ -21,8 +21,7 @@ import {
   type DriveRequest,
   type RunRequest,
 } from './drive.ts';
-import { baseOf, environmentOf } from '../planning/environment.ts';
-import { unusedYes } from '../questions/standing-answers.ts';
+import { environmentOf } from '../planning/environment.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
 import { planLease } from '../cluster/lease.ts';
 import type { Ending, RunResult } from './outcome.ts';
@@ -36,6 +35,7 @@ import {
   isPermitted,
   isWaiting,
   lackingIn,
+  lackingOf,
   protect,
   protectionIn,
   protectOnly,
@@ -107,22 +107,14 @@ export async function approve(
   const { missing, blocked } = lackingOf(plan, context, request);
   const protection = missing.length + blocked.length === 0 ? [] : await protectionIn(plan, request);
   if (missing.length > 0) await protectOnly(plan, protection, missing, context);
-  else if (
-    (await protectAsApproved(plan, context, request)) &&
-    (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection }))
-  )
-    return undefined;
-  if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
-  return withUnprotected(endingNow(context, false), context, openProtection(plan), plan);
+  else if (await approvePlan(plan, context, { reviewed: request.reviewed, blocked, protection })) return undefined;
+  return restingEarly(plan, context);
 }
 
-/** Somebody has said yes to the protection alone, and the missing rights have come since. That does not wait for the next question. False: the run drains. */
-async function protectAsApproved(plan: Plan, context: RunContext, request: DriveRequest): Promise<boolean> {
-  if (unusedYes({ ...context, operator: context.asker.operator })?.kind !== 'protect') return true;
-  await context.lease.hold();
-  const steps = await protectionIn(plan, request);
-  const approved = steps.filter(({ id }) => context.approvals.of(id, baseOf(id)).items.length > 0);
-  return protect(approved, plan, context);
+/** The end of a run that does not come to its lanes. */
+export function restingEarly(plan: Plan, context: RunContext): Ending {
+  if (!begunAtAll(context.recorder.state)) return endingUnapproved(context);
+  return withUnprotected(endingNow(context, false), context, openProtection(plan), plan);
 }
 
 /**
@@ -144,16 +136,6 @@ export async function protectFirst(plan: Plan, context: RunContext, request: Run
   return isClear
     ? undefined
     : withUnprotected(endingNow(context, false), context, blockedProtection(plan, blocked), plan);
-}
-
-function lackingOf(
-  plan: Plan,
-  { recorder }: Pick<RunContext, 'recorder'>,
-  { runbook, untilPhase }: DriveRequest,
-): Lacking {
-  const { missing, blocked } = lackingIn(plan, phasesUntil(runbook, untilPhase));
-  // one that a person has left out is as blocked as before, and nobody is asked again
-  return { missing, blocked: blocked.filter(({ id }) => recorder.state.steps[id]?.end !== 'skipped') };
 }
 
 export function begunAtAll(state: RunState): boolean {
