@@ -277,6 +277,7 @@ test('so does a deployer that is started, and a set of Applications that deploy 
 
 test.each([
   ['monitoring.coreos.com/v1 Prometheus shop/owl', { storage: { volumeClaimTemplate: {} } }, true],
+  ['monitoring.coreos.com/v1 Prometheus shop/renamed', { storage: { volumeClaimTemplate: {} } }, true],
   ['monitoring.coreos.com/v1 Prometheus shop/owl', {}, false],
   ['example.com/v1 Queue shop/owl', {}, true],
   ['example.com/v1 Queue shop/ow', {}, false],

@@ -37,6 +37,7 @@ import { volumeForDisk } from './volume-for-disk.ts';
 import {
   barestOf,
   earlierIn,
+  type Indexed,
   indexed,
   keptOf,
   type Bare,
@@ -60,6 +61,7 @@ import { askAboutPassedDisk, passedLoss } from './passed-disks.ts';
 import { askAboutPassedMember } from './passed-members.ts';
 import { diskIn, evidenceOf, type Found } from './rebuild-table.ts';
 import { earlierDataOf } from './earlier-names.ts';
+import { askAboutLaterName } from './later-names.ts';
 import { askAboutCopy } from './replaced-disks.ts';
 import {
   claimsBeside,
@@ -219,10 +221,8 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const found = options.flatMap(({ match, only }) =>
     only ? [{ match, bare: only, made: manifestOf(match, only, seen, taken) }] : [],
   );
-  const used = takenTwice(found) ?? usedAlready(found, seen.over);
-  if (used) return used;
-  const unnamed = askAboutOtherCluster(found, given, seen, situation) ?? askAboutPassedDisk(found, sources, situation);
-  if (unnamed) return unnamed;
+  const unsure = askAboutFound(found, given, sources, situation);
+  if (unsure) return unsure;
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
   if (held.length > 0) return blockedByMachine(held, seen.off, seen.survey);
   const disks = options.map(({ match, only }) => ({ claim: match.claim, disk: (only?.disk ?? match.own?.cloud)?.id }));
@@ -297,6 +297,22 @@ function askAboutOptions(
   return (
     chosenAndGone(seen.expected, seen.dumped, seen.survey) ??
     options.flatMap(({ match, only }) => (only && staleDump(match, only, situation, seen.now)) ?? [])[0]
+  );
+}
+
+/** Where a disk that was found may be the wrong one. */
+function askAboutFound(
+  found: readonly Found[],
+  given: Wanted,
+  seen: Seen & Indexed,
+  situation: Situation,
+): Planned | undefined {
+  return (
+    takenTwice(found) ??
+    usedAlready(found, seen.over) ??
+    askAboutOtherCluster(found, given, seen, situation) ??
+    askAboutPassedDisk(found, seen, situation) ??
+    (isWhole(given) ? askAboutLaterName(found, seen, situation) : undefined)
   );
 }
 

@@ -111,7 +111,20 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
     return reasonsToSync(is).some((one) => !was || !reasonsToSync(was).includes(one) || placeOf(was) !== placeOf(is))
       ? byDeployers([is])
       : undefined;
-  return !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
+  const made = !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
+  return made && lacksClaims(is, view) ? { ...made, bringsSets: true } : made;
+}
+
+/** It has a template for claims, and no claim has its name. It may have been renamed, so any disk of a member may be its own. */
+function lacksClaims({ object }: Thing, view: ClusterView): boolean {
+  const { name, namespace } = object.metadata;
+  const isIts = ({ object: { metadata } }: Thing): boolean =>
+    metadata.namespace === namespace && `-${metadata.name}-`.includes(`-${name}-`);
+  return hasTemplate(object) && !view.ofKind('', 'PersistentVolumeClaim').some(isIts);
+}
+
+function hasTemplate(manifest: unknown): boolean {
+  return JSON.stringify(fieldOf(manifest, 'spec') ?? {}).includes('"volumeClaimTemplate');
 }
 
 function within(places: readonly string[], stems: readonly string[]): Made | undefined {
@@ -143,7 +156,7 @@ function stemsOf(deployer: Thing): string[] {
 /** Also one of a group that has nothing to do with volumes otherwise, as a Prometheus with a template for claims. */
 function getsClaims(apiVersion: string, kind: string, manifest: unknown): boolean {
   if (isOfDatabase(apiVersion, kind)) return true;
-  return isCustom(apiVersion, kind) && JSON.stringify(fieldOf(manifest, 'spec') ?? {}).includes('"volumeClaimTemplate');
+  return isCustom(apiVersion, kind) && hasTemplate(manifest);
 }
 
 /**
