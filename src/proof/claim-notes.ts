@@ -17,7 +17,7 @@ import { OWNER_TAGS, STEP_TAG } from '../model/owner-tags.ts';
 import type { Finding } from '../model/proof.ts';
 import type { VolumeBefore } from '../model/volume-before.ts';
 import type { CloudVolume } from '../ports/disks.ts';
-import { backupEndOf, diskOf, type Indexed, isSince, isOnOwnFolder, isYoung } from './ground.ts';
+import { backupEndOf, diskOf, type Indexed, isSince, isOnUnseenStorage, isYoung } from './ground.ts';
 import { untilText } from './volumes-before.ts';
 
 /** What to know of claims that are as they should be: nothing here keeps a run from being called recovered. */
@@ -224,7 +224,7 @@ function asOf(claims: readonly ClaimFacts[], at: Indexed): string {
   const times = claims.flatMap((claim) => {
     const pv = at.pvs.get(claim.volumeName ?? '');
     const disk = at.disks?.get(ec2VolumeIdOf(pv?.handle ?? '') ?? '');
-    if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at) || (pv && isOnOwnFolder(claim, pv, at))) return [];
+    if (!isYoung(disk?.createTime ?? pv?.createdAt ?? '', at) || (pv && isOnUnseenStorage(claim, pv, at))) return [];
     const [taken, ended] = [at.sources.get(disk?.id ?? '')?.taken, backupEndOf(claim, at)];
     // the claim may come from one backup, and its disk from an older snapshot
     const time = taken ?? ended;

@@ -12,7 +12,7 @@ import { ec2VolumeIdOf, isOfNode, namesOfVolume } from '../inventory/volume-hand
 import { isMadeForWorkClaim } from '../inventory/work-disks.ts';
 import { idleCopies, lossIn, notesOn, ofUnknownAge } from './claim-notes.ts';
 import { retainLine } from '../model/retain-line.ts';
-import { diskOf, endOf, type Ground, type Indexed, indexOf, isOnOwnFolder, isYoung } from './ground.ts';
+import { diskOf, endOf, type Ground, type Indexed, indexOf, isOnUnseenStorage, isYoung } from './ground.ts';
 import { RESTORED, restoredFinding } from './restored-claim.ts';
 import { afterEarlierVolume } from './late-start.ts';
 import { withUnnamed } from './unnamed-cluster.ts';
@@ -21,13 +21,15 @@ import { besideSnapshot } from './other-snapshots.ts';
 import { isMadeByStep } from '../inventory/made-by-step.ts';
 import type { Finding } from '../model/proof.ts';
 import type { CloudVolume } from '../ports/disks.ts';
+import { namesAnother, withKnownChoices } from './choices.ts';
+import { releasedEarlier } from './released-earlier.ts';
 import { newNameText } from './new-name.ts';
 import { besideAnother, besideLater, ofAnotherLife } from './other-volumes.ts';
 
 /** Each claim is Bound, to a volume that has its data, and no volume of the disaster is left without its claim. */
 export function claimFindings(ground: Ground): Finding[] {
   const { claims, namespace } = ground;
-  const indexed = indexOf(ground);
+  const indexed = withKnownChoices(indexOf(ground));
   // one that no pod wants yet is made its volume once one does
   const used = claims.filter((one) => one.phase !== 'Pending' || isWanted(one, indexed));
   const found = used.map((claim) => withUnnamed(findingOf(claim, indexed), claim, indexed));
@@ -57,6 +59,7 @@ export function claimFindings(ground: Ground): Finding[] {
     ...leftWaiting(claims, indexed),
     ...stillReserved(claims, indexed),
     ...(good.length > 0 ? [{ state: 'ok' as const, text, ...lossIn(used, indexed) }] : []),
+    ...releasedEarlier(claims, indexed),
   ];
 }
 
@@ -168,20 +171,6 @@ function onFreeVolume(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding | un
     said === undefined || said === pv.name ? 'Nothing says whose data is on it' : `The manifests say ${said}`;
   const text = `Claim ${name} was made after the disaster, and ${picker} gave it ${pv.name}, a volume that was free. ${told}. Look into it. If it is right: --choose ${name}=${pv.name}`;
   return { state: 'unseen', text, look: `kubectl get pv ${pv.name} -o yaml` };
-}
-
-/** A choice names a PersistentVolume, its disk, its earlier claim, or the snapshot that the disk was made from. A name that neither the cluster nor a dump has tells nothing. */
-function namesAnother(choice: string, pv: PvFacts, { pvs, dumps, disks }: Indexed): boolean {
-  if (choice.startsWith(OF_CLAIM)) return choice !== `${OF_CLAIM}${pv.movedFrom ?? ''}`;
-  const id = ec2VolumeIdOf(pv.handle);
-  if ([...namesOfVolume(pv), disks?.get(id ?? '')?.snapshotId].includes(choice)) return false;
-  const named =
-    pvs.get(choice) ??
-    dumps.get(choice) ??
-    [...pvs.values(), ...dumps.values()].find((one) => namesOfVolume(one).includes(choice));
-  return named
-    ? named.handle !== pv.handle
-    : choice.startsWith('vol-') || (choice.startsWith('snap-') && disks !== undefined);
 }
 
 function onOtherNode({ namespace, name }: ClaimFacts, pv: PvFacts, at: Indexed): Finding | undefined {
@@ -317,7 +306,7 @@ function byAge(claim: ClaimFacts, pv: PvFacts, at: Indexed): Finding {
   if (beganEmpty(claim, at)) return { state: 'ok', text: EMPTY };
   // a backup of objects alone brings the claim back, and a provisioner gives it an empty volume
   const hasData = !isProvisioned(pv) || isFromSource(claim, pv) || isFilled(claim, at.files, createdAt);
-  if (claim.restoredBy !== undefined && hasData && !isOnOwnFolder(claim, pv, at)) return restoredFinding(claim, at);
+  if (claim.restoredBy !== undefined && hasData && !isOnUnseenStorage(claim, pv, at)) return restoredFinding(claim, at);
   // Kubernetes marks each claim that it has given a volume itself, a new one or one that was free
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined;
   const name = `${claim.namespace}/${claim.name}`;

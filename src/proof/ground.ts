@@ -36,6 +36,12 @@ export interface Ground {
   readonly backups: BackupTimes;
   /** As `neighboursBackups` gives them. */
   readonly neighbours: ReadonlySet<string>;
+  /** By the label of a Restore: the other namespace that it has put into this one. */
+  readonly mapped: ReadonlyMap<string, string>;
+  /** By the name of a claim: the last backups of its files before the disaster, the oldest first. `time` is in ms since 1970. */
+  readonly fileBackups: ReadonlyMap<string, readonly { readonly backup: string; readonly time: number }[]>;
+  /** By the name of a claim: the volumes of which VolumeSnapshots were taken before the disaster. */
+  readonly snapshotted: ReadonlyMap<string, readonly { readonly handle: string }[]>;
   /** By the name of a claim: the old disks that have its tags, and no PersistentVolume. The newest comes first. */
   readonly bare: ReadonlyMap<string, readonly { readonly disk: CloudVolume }[]>;
   /** By the name of a claim: the old disks with its tags in another cluster, which may be the lost one. */
@@ -109,7 +115,10 @@ export function indexOf({ volumes, cloud, namespace, scratch, ...rest }: Ground)
     pvs: new Map(volumes.map((pv) => [pv.name, pv])),
     twins: deletingTwins(volumes),
     left: Map.groupBy(
-      volumes.filter(({ phase, claim }) => phase === 'Released' && claim?.namespace === namespace),
+      volumes.filter(
+        ({ phase, claim }) =>
+          phase === 'Released' && claim?.namespace === namespace && !wasScratch(claim.name, scratch),
+      ),
       ({ claim }) => claim?.name ?? '',
     ),
     waiting: new Map(waiting.map((pv) => [pv.claim?.name ?? '', pv])),
@@ -126,13 +135,17 @@ export function diskOf({ name, handle }: { readonly name: string; readonly handl
   return ec2VolumeIdOf(handle) ?? handle ?? name;
 }
 
+/** Drivers for which a plug-in of Velero makes a disk from its own snapshot (velero.io/docs, "Providers"). A CSI snapshot shows in `dataSource`. */
+const WITH_SNAPSHOTS = /ebs|azure|gce|gke|vsphere|portworx|pxd|alibabacloud|digitalocean|cinder|hpe/i;
+
 /**
- * The claim names a folder, and no backup has put anything into it. Velero makes the PersistentVolume of such a claim again as it was: what is in
- * the folder, it does not look at.
+ * The claim names a folder, or a disk of which Velero takes no snapshots, and no backup has put anything into it. Velero makes the PersistentVolume of
+ * such a claim again as it was, and does not look at what is behind it.
  */
-export function isOnOwnFolder(claim: ClaimFacts, pv: PvFacts, { files }: Pick<Indexed, 'files'>): boolean {
+export function isOnUnseenStorage(claim: ClaimFacts, pv: PvFacts, { files }: Pick<Indexed, 'files'>): boolean {
   const isPointed = claim.annotations[BOUND_BY_CONTROLLER] === undefined && claim.dataSource === undefined;
-  return isFolder(pv.driver) && isPointed && !isFilled(claim, files, pv.createdAt ?? '');
+  const hasNoCopy = isFolder(pv.driver) || !WITH_SNAPSHOTS.test(pv.driver ?? '');
+  return hasNoCopy && isPointed && !isFilled(claim, files, pv.createdAt ?? '');
 }
 
 export function isYoung(madeAt: string, at: Pick<Indexed, 'since' | 'now'>): boolean {

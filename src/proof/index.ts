@@ -2,8 +2,6 @@ import { isBoundByHand } from '../inventory/bound-by-hand.ts';
 import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
 import { emptyCopies, firstSources, sourcesOf } from '../inventory/copies.ts';
 import { isThere, snapshotsByCsi } from '../inventory/disks.ts';
-import { backupTimesIn, fileRestoresIn } from '../inventory/file-restores.ts';
-import { neighboursBackups } from '../inventory/found-backups.ts';
 import { foreignDisks } from '../inventory/foreign-disks.ts';
 import { isMadeAfter, SECOND } from '../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
@@ -26,11 +24,12 @@ import { applicationsOf, applicationsOnHub, ARGO } from './applications.ts';
 import { broughtFindings, expectedFindings } from './brought.ts';
 import { claimFindings } from './claims.ts';
 import { connectionFindings } from './connections.ts';
+import { copiesOfClaims } from './copies-of-claims.ts';
 import { endangeredFindings } from './endangered.ts';
 import { diskOf } from './ground.ts';
 import { folderFindings } from './folders.ts';
 import { idleDatabaseFindings, idleSetFindings } from './idle-members.ts';
-import { laterMemberFindings } from './later-members.ts';
+import { laterMemberFindings, laterNameFindings } from './later-members.ts';
 import { type FromManifests, meantIn, type Resource } from './manifests.ts';
 import { misusedFindings } from './misused-disks.ts';
 import { missingFindings, unmadeFindings } from './missing.ts';
@@ -208,7 +207,6 @@ async function claimsIn(
   const owned = withOwners(volumes, strays);
   const named = new Set(claims.map(({ volumeName }) => volumeName));
   const here = owned.filter(({ name, claim }) => claim?.namespace === namespace || named.has(name));
-  const isRestored = claims.some(({ restoredBy }) => restoredBy !== undefined);
   const cloud = await disksOf([...new Set(here.flatMap(({ handle }) => ec2VolumeIdOf(handle) ?? []))], world);
   const direct = await sourcesOf(cloud ?? [], world.cloud, await snapshotsByCsi(namespace, kube, world.cloud));
   const sources = await firstSources(direct, world.cloud, since);
@@ -234,9 +232,7 @@ async function claimsIn(
   const bound = volumes.filter(({ phase }) => phase === 'Bound');
   const stand = claimFindings({
     ...place,
-    files: isRestored ? await fileRestoresIn(kube) : [],
-    backups: isRestored ? await backupTimesIn(kube, recovered.backupEnds) : () => undefined,
-    neighbours: isRestored ? await neighboursBackups(kube) : new Set(),
+    ...(await copiesOfClaims(place, recovered, kube)),
     bare: Map.groupBy(bare, ({ claim }) => claim.name),
     unnamed,
     copies: cloud ? await emptyCopies(cloud, world.cloud, since) : new Set(),
@@ -271,7 +267,8 @@ async function claimsIn(
   const crossed = endpoint === 'cluster' ? crossedFindings(before, place, since) : [];
   const harmed = [...(await overwrittenFindings(left, from, kube, own)), ...misusedFindings(place, cloud, recovered)];
   const tagged = oldTagFindings(namespace, cloud ?? [], lost);
-  return [gone, missing, harmed, copied, ...ofPods, idle, refused, stand, crossed, tagged].flat();
+  const renamed = laterNameFindings({ ...place, cloud }, said, since);
+  return [gone, missing, harmed, copied, ...ofPods, idle, refused, renamed, stand, crossed, tagged].flat();
 }
 
 /** By the name of a claim: the disk that the manifests give it. */

@@ -36,5 +36,9 @@ function leftText({ name }: ClaimFacts, pv: PvFacts, made: string, at: Indexed):
   const left = at.left.get(name)?.find((one) => diskOf(one) !== diskOf(pv) && isMadeAfter(made, one.createdAt));
   if (left) return `its earlier volume ${left.name} is unused`;
   const bare = at.bare.get(name)?.find(({ disk }) => isMadeAfter(made, disk.createTime));
-  return bare && `the older disk ${bare.disk.id} has its tags too`;
+  if (bare) return `the older disk ${bare.disk.id} has its tags too`;
+  const copied = at.snapshotted.get(name)?.find(({ handle }) => !isOnDisk(pv, handle));
+  if (copied) return `a VolumeSnapshot shows that it was on ${copied.handle}`;
+  const backup = at.fileBackups.get(name)?.findLast(({ time }) => time < Date.parse(made));
+  return backup && `backup ${backup.backup} has its files from before that`;
 }

@@ -1,4 +1,5 @@
 import { HOUR, isMadeAfter } from '../inventory/lately.ts';
+import { mayBeLaterName } from '../inventory/later-name.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { LEFT_OUT } from '../inventory/operators/members.ts';
 import type { PodFacts } from '../inventory/workloads.ts';
@@ -42,8 +43,34 @@ export function laterMemberFindings(
     const [first] = used;
     if (!first || later.length === 0 || !used.every(({ name }) => restarted.has(name))) return [];
     const leave = commandLine(['kubectl', '-n', namespace, 'label', 'pvc', ...later, `${LEFT_OUT}=true`]);
-    const text = `A pod of ${namespace} runs on claim ${first.name}, and none on ${later.join(', ')}, which came later. After a failover, the later members have the last data. If they are not needed: ${leave}`;
+    const text = `A pod of ${namespace} runs on claim ${first.name}, and none on ${later.join(', ')}, which came later. After a failover, the later members have the last data. Keep users out until the database runs on those: the guide of its operator says how. Only if they are not needed: ${leave}`;
     return [{ state: 'unseen', text, mayCome: true, look: `kubectl get pvc,pods -n ${namespace}` }];
+  });
+}
+
+/**
+ * Only tags have given a claim its disk, and a claim with a name like it came back on a later disk that no workload mounts. `pv/rebuild` asks
+ * about that disk, but only while no manifest has its claim.
+ */
+export function laterNameFindings(
+  { namespace, claims, volumes, mounted, choices, cloud = [] }: Place & Pick<Ground, 'choices'>,
+  said: Pick<FromManifests, 'claimNames' | 'dumped'>,
+  since: string | undefined,
+): Finding[] {
+  const [pvs, disks] = [new Map(volumes.map((pv) => [pv.name, pv])), new Map(cloud.map((one) => [one.id, one]))];
+  const dumped = new Set(said.dumped.map(({ disk }) => disk));
+  const back = claims.flatMap(({ name, labels, volumeName = '' }) => {
+    const pv = pvs.get(volumeName);
+    const disk = pv && isMadeAfter(pv.createdAt, since) ? disks.get(diskOf(pv)) : undefined;
+    return disk && labels[LEFT_OUT] !== 'true' ? { name, disk, made: Date.parse(disk.createTime) } : [];
+  });
+  const idle = back.filter(({ name }) => !mounted.has(name) && !said.claimNames.has(name));
+  return back.flatMap(({ name, disk, made }): Finding[] => {
+    if (!said.claimNames.has(name) || dumped.has(disk.id) || `${namespace}/${name}` in choices) return [];
+    const later = idle.find((one) => one.made > made + HOUR && mayBeLaterName(name, one.name));
+    if (!later) return [];
+    const text = `Claim ${namespace}/${name} may have old data: only tags have given it ${disk.id}, and no workload mounts ${later.name}, whose disk is later. If that one has the data, let the workload mount ${later.name}. Otherwise: --choose ${namespace}/${name}=${disk.id}`;
+    return [{ state: 'unseen', text, look: `aws ec2 describe-volumes --volume-ids ${disk.id} ${later.disk.id}` }];
   });
 }
 

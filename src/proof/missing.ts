@@ -79,7 +79,7 @@ function withoutObject({ namespace, claims, volumes, strays, since, isSaid, now 
       ...(isOlder && {
         exchanged: `Claim ${namespace}/${name} is not back. Its disk ${id} is there, and nothing uses it`,
       }),
-      text: `Disk ${id} was made for claim ${namespace}/${name}, which is not there. ${isOlder ? 'The other claims have kept their PersistentVolumes, so it may be left from an earlier time. ' : ''}If it was in use, its data is missing: the run needs a manifest that makes this claim (for a member: enough replicas), and its namespace as a parameter. Look: drctl volumes --namespace ${namespace}`,
+      text: `Disk ${id} was made for claim ${namespace}/${name}, which is not there. ${isOlder ? 'The other claims have kept their PersistentVolumes, so it may be left from an earlier time. ' : ''}If it was in use, its data is missing: the run needs a manifest that makes this claim (for a member: enough replicas), and its namespace as a parameter. If the claim has another name now: --choose ${namespace}/NEW-CLAIM=${id}. Look: drctl volumes --namespace ${namespace}`,
       look: `aws ec2 describe-volumes --volume-ids ${id}`,
     }));
 }

@@ -29,11 +29,11 @@ export async function snapshotsBeside(
   );
 }
 
-/** It was made from a snapshot since the disaster, or in the days before: empty, or by an earlier run. */
+/** It was made from a snapshot since the disaster, or it was made in the days before. Of a copy that an earlier run has made, a person has seen the snapshot. */
 function isInDoubt({ createTime, snapshotId, tags }: CloudVolume, at: Pick<Indexed, 'since' | 'now'>): boolean {
   if (isSince(createTime, at)) return snapshotId !== undefined;
   if (snapshotId !== undefined)
-    return tags[STEP_TAG] !== undefined && Date.parse(at.since ?? '') - Date.parse(createTime) < RECENT;
+    return Date.parse(at.since ?? '') - Date.parse(createTime) < (STEP_TAG in tags ? RECENT : LATELY);
   return Date.parse(createTime) > (at.since === undefined ? at.now : Date.parse(at.since)) - LATELY;
 }
 

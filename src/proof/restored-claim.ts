@@ -32,14 +32,19 @@ export function restoredFinding(claim: ClaimFacts, at: Indexed): Finding {
     const text = `Claim ${namespace}/${name} has the data of a backup or snapshot, which may be from after the disaster, and empty. Nobody said when the disaster began (--incident-start)`;
     return { state: 'unseen', text };
   }
-  if (restoredBy === undefined) return { state: 'ok', text: RESTORED };
+  if (restoredBy === undefined) return besideFileBackup(claim, at) ?? { state: 'ok', text: RESTORED };
   const ended = backupEndOf(claim, at) ?? '';
   if (ended === '' && at.since !== undefined) {
     const unknown = `Claim ${namespace}/${name} was restored by ${restoredBy}. Whether its backup is from before the disaster cannot be read any more`;
     const told = isRestoredByStep(claim) ? '. The report of the run that made this restore has its time' : '';
     return { state: 'unseen', text: `${unknown}${told}` };
   }
-  if (!isSince(ended, at)) return ofNeighbour(claim, at) ?? withoutBytes(claim, at) ?? { state: 'ok', text: RESTORED };
+  if (!isSince(ended, at))
+    return (
+      ofOtherNamespace(claim, at) ??
+      ofNeighbour(claim, at) ??
+      withoutBytes(claim, at) ?? { state: 'ok', text: RESTORED }
+    );
   const text = `Claim ${namespace}/${name} was restored from a backup that ended at ${ended}, after the disaster began`;
   // the label of a claim does not say in which namespace Velero runs
   const look = `kubectl get restores.velero.io -A --field-selector metadata.name=${restoredBy} -o yaml`;
@@ -59,6 +64,25 @@ function ofNeighbour(claim: ClaimFacts, { neighbours, pvs, since }: Indexed): Fi
   if (backup === undefined || isRestoredByStep(claim) || !neighbours.has(backup)) return undefined;
   const text = `Claim ${claim.namespace}/${claim.name} may have the data of ANOTHER CLUSTER. This cluster did not make backup ${backup}: Velero found it in a bucket that this cluster also uses. If you want the data of that cluster, answer "accept"`;
   return { state: 'unseen', text, look: `velero backup describe ${backup}` };
+}
+
+/** Of a restore by hand with `--namespace-mappings`. A choice of the volume says nothing about that. */
+function ofOtherNamespace(claim: ClaimFacts, { mapped }: Indexed): Finding | undefined {
+  const from = isRestoredByStep(claim) ? undefined : mapped.get(claim.restoredBy ?? '');
+  if (from === undefined) return undefined;
+  const text = `Claim ${claim.namespace}/${claim.name} may have the data of ANOTHER NAMESPACE: restore ${claim.restoredBy ?? ''} has put ${from} into ${claim.namespace}. If you want that data, answer "accept"`;
+  return { state: 'unseen', text, look: `velero restore describe ${claim.restoredBy ?? ''}` };
+}
+
+/** The disk comes from a snapshot in the cloud, and Velero has copied the files of the claim later. */
+function besideFileBackup({ namespace, name, volumeName = '' }: ClaimFacts, at: Indexed): Finding | undefined {
+  const pv = at.pvs.get(volumeName);
+  const taken = pv && at.sources.get(diskOf(pv))?.taken;
+  const last = at.fileBackups.get(name)?.at(-1);
+  if (!pv || !taken || !last || last.time <= Date.parse(taken) || at.chosen.has(`${namespace}/${name}`))
+    return undefined;
+  const text = `Claim ${namespace}/${name} has the data of a snapshot of ${taken.slice(0, 16)}Z. Backup ${last.backup} of Velero has newer files of it, of ${new Date(last.time).toISOString().slice(0, 16)}Z: restore that before it expires. If the snapshot is enough: --choose ${namespace}/${name}=${diskOf(pv)}`;
+  return { state: 'unseen', text, look: `velero backup describe ${last.backup} --details` };
 }
 
 /** Also of a restore by a step: one claim may have got nothing, while the others have their files. */

@@ -36,8 +36,10 @@ function gapText(restored: Restored, impactAt: string): string | undefined {
   const gap = Math.round((Date.parse(impactAt) - Date.parse(used[0]?.startedAt ?? '')) / 60_000) * 60_000;
   if (!(gap > 0)) return undefined;
   const isUntouched = (name: string): boolean => claims.some((one) => one.name === name && one.state === 'older');
-  const [first = `namespace ${namespace}`, ...others] = expected.filter((one) => !isUntouched(one));
-  const isMore = expected.length > 0 && inBackup.some((name) => !expected.includes(name));
+  // of a claim without a copy, all or nothing is lost
+  const copied = expected.filter((one) => inBackup.length === 0 || inBackup.includes(one));
+  const [first = `namespace ${namespace}`, ...others] = copied.filter((one) => !isUntouched(one));
+  const isMore = copied.length > 0 && inBackup.some((name) => !expected.includes(name));
   const beside = isMore ? ', and on any other claim that Velero restores' : '';
   const what = `${first}${others.length === 0 ? '' : ` and ${others.length} more`}${beside}`;
   const names = used.map(({ name }) => name).join(' and ');
