@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { REBOUND } from '../../src/model/hold-mark.ts';
 import { ClusterView } from '../../src/consequences/cluster-view.ts';
 import { emptyVolumes } from '../../src/consequences/rules/empty-volumes.ts';
 import type { JsonObject } from '../../src/model/json.ts';
@@ -365,4 +366,15 @@ test('a restore of StatefulSets passes by the disk of a member that has no Persi
     );
   expect(after([disk], restore('statefulsets'))).toEqual(['Restore velero/again: empties']);
   expect(after([disk], restore('configmaps'))).toEqual([]);
+});
+
+test.each([
+  ['owl', false],
+  ['renamed', true],
+])('Prometheus %s is made beside a claim of owl that has come back: asked %s', (name, isAsked) => {
+  const claim = make('v1 PersistentVolumeClaim shop/data-prometheus-owl-0', { annotations: { [REBOUND]: 'run' } });
+  const made = make(`monitoring.coreos.com/v1 Prometheus shop/${name}`, {
+    spec: { storage: { volumeClaimTemplate: {} } },
+  });
+  expect(after([claim], applying(made, true)).join().includes('empties')).toBe(isAsked);
 });

@@ -26,7 +26,10 @@ export function unfinishedLines(state: RunState, width: number): string[] {
     ),
     ...about(
       'DIFFERENT',
-      ({ regressed }) => regressed !== undefined,
+      // its open question is newer than that look
+      ({ id, regressed }) =>
+        regressed !== undefined &&
+        !state.openQuestions.some(({ question }) => question.step === id && question.kind === 'trouble'),
       ({ regressed = '' }) =>
         `: ${regressed === UNDONE ? 'undone by drctl undo' : `at the last look it needed ${regressed}`}`,
     ),

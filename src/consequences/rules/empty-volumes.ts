@@ -54,6 +54,14 @@ export const emptyVolumes: ConsequenceRule = {
         ),
       ];
     }
+    const [idle] = made?.bringsSets === true && is.object.kind !== 'Restore' ? idleMembers(is, view) : [];
+    if (idle)
+      return [
+        empty(
+          is,
+          `no claim has its name, and ${nameOf(idle)} came back without a StatefulSet. If this was renamed, give it its old name in the manifests`,
+        ),
+      ];
     const [other] = was ? [] : otherClaims(is, view);
     return other ? [empty(is, `it would not use ${nameOf(other)}, which bears its name and has data`)] : [];
   },
@@ -164,6 +172,15 @@ function freeVolumes(one: Thing, view: ClusterView): { readonly volume: Thing; r
     const isFree = textAt(volume.object, 'spec', 'claimRef', 'uid') === FREE;
     const own = classNameOf(volume.object) ?? '';
     return isFree && classes.some((asked) => asked === undefined || asked === own);
+  });
+}
+
+/** Claims of members that drctl has put back, and that no set has. They may be those of this resource under its earlier name. */
+function idleMembers({ endpoint, object }: Thing, view: ClusterView): Thing[] {
+  return view.ofKind('', 'PersistentVolumeClaim').filter((claim) => {
+    const { name, namespace, annotations = {} } = claim.object.metadata;
+    const isBeside = namespace === object.metadata.namespace && claim.endpoint === endpoint;
+    return isBeside && REBOUND in annotations && /-\d+$/.test(name) && setsWith(claim, view).length === 0;
   });
 }
 
