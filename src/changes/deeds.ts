@@ -116,11 +116,16 @@ function partsOf(change: Change): Part[] {
     .filter((field) => !isMark(field))
     .map(shortened);
   const how = object.kind === 'Application' && fields.every(isAutoSync) ? autoSyncText(before, after) : undefined;
-  if (how !== undefined) return [part('switches', '', [how])];
+  if (how !== undefined) return [part('switches', '', [`${how}${prunesText(change)}`])];
   const members = membersOf(before);
   if (members === undefined || members === 0 || membersOf(after) !== 0) return [part('changes', '', fields)];
   const others = fields.filter((field) => !field.startsWith('replicas'));
   return [part('stops', ` (${members})`), ...(others.length > 0 ? [part('changes', '', others)] : [])];
+}
+
+function prunesText({ prunes = [] }: Change): string {
+  const more = prunes.length > NAMED ? ` and ${prunes.length - NAMED} more` : '';
+  return prunes.length === 0 ? '' : `, which DELETES ${prunes.slice(0, NAMED).join(', ')}${more}`;
 }
 
 /** The objects of Velero and Flux get the same note, and their fields speak for themselves. */

@@ -1,7 +1,7 @@
 import { patchObject } from '../../changes/index.ts';
 import type { Change } from '../../model/change.ts';
 import { UNFREEZING } from '../../model/hold-mark.ts';
-import type { Json } from '../../model/json.ts';
+import { isJsonObject, type Json } from '../../model/json.ts';
 import type { Situation } from '../../model/action.ts';
 import { holdFields, type Holding, type KnownObject, releaseFields } from '../holding.ts';
 import { clusterLabelOf } from '../../inventory/argocd-destination.ts';
@@ -175,7 +175,7 @@ export function lookAgain(one: ApplicationFacts, endpoint: At, address: string):
 export function giveAutomationBack(one: ApplicationFacts, automated: Json, situation: Situation): Change {
   const hold = releaseFields(one.annotations, situation);
   const gone = { [FROZEN]: null, [UNFREEZING]: null, ...hold.patch };
-  return patchObject({
+  const change = patchObject({
     object: applicationRef(one, situation.endpoint),
     type: 'merge',
     patch: { metadata: { uid: one.uid, annotations: gone }, spec: { syncPolicy: { automated } } },
@@ -193,6 +193,12 @@ export function giveAutomationBack(one: ApplicationFacts, automated: Json, situa
     risk: 'disruptive',
     because: 'it syncs by itself again, exactly as it did',
   });
+  return isJsonObject(automated) && automated['prune'] === true ? withPrunes(change, one) : change;
+}
+
+/** A commit may add to that list while the question is open. */
+function withPrunes(change: Change, { prunable }: Pick<ApplicationFacts, 'prunable'>): Change {
+  return prunable.length === 0 ? change : { ...change, prunes: prunable.map(({ label }) => label) };
 }
 
 export function startSets(one: ControllerFacts, replicas: number, situation: Situation): Change {

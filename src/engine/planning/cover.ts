@@ -122,7 +122,8 @@ export function sameEffect(approved: Change, later: Change): boolean {
     approved.risk === later.risk &&
     covers(approved.object as unknown as Json, later.object as unknown as Json) &&
     covers(approved.after, later.after) &&
-    isShown(approved, later)
+    isShown(approved, later) &&
+    (later.prunes ?? []).every((one) => approved.prunes?.includes(one))
   );
 }
 

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
+import { deedsOf } from '../../../src/changes/deeds.ts';
+import { sameEffect } from '../../../src/engine/planning/cover.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { pvObject } from '../../inventory/objects.ts';
+import { changesIn } from '../planning.ts';
 import { ALL, app, controller, Hub, of, SETS } from './hub.ts';
 
 const BEFORE = '2026-12-17T17:00:00Z';
@@ -99,4 +102,21 @@ it.each([
   const hub = new Hub(controller(SETS, 'Deployment'), set, off, loose);
   await hub.carryOut('freeze', ALL, of('home', {}, true));
   expect(await hub.carryOut('unfreeze', ALL, of('home', {}, true))).toMatchObject({ effect });
+});
+
+it('a yes to an unfreeze does not count once Argo CD lists more for pruning', async () => {
+  const hub = new Hub(app('shop', { automated: { prune: true } }));
+  await hub.carryOut('freeze', ALL, of('home', {}, true));
+  const changeWith = async (...names: string[]) => {
+    const resources = names.map((name) => ({ kind: 'Deployment', namespace: 'shop', name, requiresPruning: true }));
+    hub.objects = hub.objects.map((one) =>
+      one.metadata.name === 'shop' ? { ...one, status: { ...(one['status'] as object), resources } } : one,
+    );
+    return changesIn(await hub.plan('unfreeze', ALL, of('home', {}, true))).at(-1)!;
+  };
+  const approved = await changeWith('web');
+  expect(sameEffect(approved, await changeWith())).toBe(true);
+  const later = await changeWith('web', 'queries');
+  expect(sameEffect(approved, later)).toBe(false);
+  expect(deedsOf([later])[0]?.text).toMatch(/DELETES .*queries/);
 });
