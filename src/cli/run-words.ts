@@ -145,7 +145,7 @@ function show(heard: Heard, word: string, flags: WordFlags): void {
   const name = shortRun(heard.run);
   const text =
     heard.by === 'driver'
-      ? `Told to the process that works on run ${name}. Nothing happens if that process hangs.\nSee what comes next:\ndrctl status ${name}`
+      ? `Told to the process that works on run ${name}.\nIf that process hangs, this waits until it goes on.\nSee what comes next:\ndrctl status ${name}`
       : `Written into run ${name}. Nothing happens until the run continues:\ndrctl resume ${name}`;
   process.stdout.write(`${withPlaces(text)}\n`);
 }

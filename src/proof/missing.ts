@@ -138,8 +138,12 @@ function leftAside({ namespace, claims, volumes, disks, since, isSaid, began, se
     ...setAside,
     ...volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? (handle ?? []) : [])),
   ]);
+  const isNew = ({ handle }: PvFacts): boolean => isSince(made.get(ec2VolumeIdOf(handle) ?? '') ?? '', { since });
+  const onNew = new Set(volumes.flatMap((pv) => (pv.phase === 'Bound' && isNew(pv) ? (pv.claim?.name ?? []) : [])));
   const names = volumes
     .filter(({ claim, phase }) => phase !== 'Bound' && claim?.namespace === namespace && there.has(claim.name))
+    // an old disk beside a new one is no leftover: the finding of its claim offers it
+    .filter((pv) => isNew(pv) || !onNew.has(pv.claim?.name ?? ''))
     .filter(({ handle = '', createdAt = '', phase, phaseSince = '' }) => {
       const id = ec2VolumeIdOf(handle);
       const isLeft = phase === 'Released' && began !== undefined && isSince(phaseSince, { since: began });

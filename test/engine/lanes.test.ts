@@ -258,6 +258,21 @@ describe('words from other terminals', () => {
     expect(bench.state().answers.at(-1)?.answer).toEqual({ value: 'yes', said: ['toy'], by: 'bob', via: 'inbox' });
   });
 
+  it('a no wins over a yes to the same question that has waited with it', async () => {
+    const bench = gate();
+    const result = await bench.run({
+      script: async ({ id, step }) => {
+        if (step === undefined) return 'yes';
+        const send = (value: string, at: number) =>
+          bench.store().send('run-1', { ...word('approve', { question: id, value }), id: `w-${at}` });
+        await Promise.all(['yes', 'no'].map(send));
+        return 'never';
+      },
+    });
+    expect(result).toMatchObject({ exit: 'declined' });
+    expect(bench.world.boxes.has('a')).toBe(false);
+  });
+
   it('settle what is unknown, by its step', async () => {
     const bench = new Bench(runbookOf({ p: { a: { uses: 'toy/letters', with: { texts: ['one'], probe: false } } } }));
     bench.world.fault = () => 'after';

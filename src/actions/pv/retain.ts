@@ -348,6 +348,11 @@ function nothingLeft(given: Input, snapshots: readonly string[], meant: string |
       because: meant === undefined ? because : `${because}; namespace ${meant} has some`,
       lasting: 'name',
       next: [
+        ...(meant === undefined
+          ? []
+          : [
+              `if you meant ${meant}, its volumes are NOT kept yet. End this run, and start it again with that namespace: drctl abort RUN --because REASON`,
+            ]),
         showLine('pv'),
         'see the disks that a PersistentVolume or the tags of a claim name: drctl volumes',
         'in a recovery, name a volume that has lost its claimRef: --choose NAMESPACE/CLAIM=VOLUME',

@@ -19,6 +19,7 @@ import { protectedBeside } from '../holding.ts';
 import {
   concerns,
   isInstalled,
+  type LocationFacts,
   locationsIn,
   NOT_INSTALLED,
   type ScheduleFacts,
@@ -48,8 +49,8 @@ type Input = z.infer<typeof input>;
 
 interface Seen {
   readonly schedules: readonly ScheduleFacts[];
-  /** Whether Velero lives there: it has a storage location. */
-  readonly isThere: boolean;
+  /** None: Velero does not live there. */
+  readonly locations: readonly LocationFacts[];
   /** Namespaces of other installations of Velero. */
   readonly others: readonly string[];
   readonly only?: readonly string[];
@@ -75,7 +76,7 @@ export const veleroSchedule = defineAction<ReadWorld, Input, Seen | undefined>({
       ? undefined
       : {
           schedules: await schedulesIn(world.kube(endpoint), veleroNamespace),
-          isThere: (await locationsIn(world.kube(endpoint), veleroNamespace)).length > 0,
+          locations: await locationsIn(world.kube(endpoint), veleroNamespace),
           others: await otherHomes(world.kube(endpoint), veleroNamespace),
           ...(only && { only }),
         },
@@ -96,7 +97,8 @@ function withOthers(planned: Planned, { state }: Input, { others }: Seen): Plann
   return { ...planned, ...mindOf(text, planned.mind) };
 }
 
-function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): Planned {
+function plan(given: Input, { schedules, only, locations }: Seen, at: Situation): Planned {
+  const isThere = locations.length > 0;
   // backups are always paused for somebody's data, whatever the runbook is about
   const about = at.about ?? (given.namespace === '' ? undefined : given.namespace);
   const situation = { ...at, ...(about !== undefined && { about }) };
@@ -132,9 +134,22 @@ function plan(given: Input, { schedules, only, isThere }: Seen, at: Situation): 
       ? 'are paused'
       : `have no mark of this protection${leftHeld(chosen.map(heldOf), situation)}`;
   const left =
-    given.state === 'paused' ? mindOf(heldAgain(chosen.map(heldOf))) : stillOff(chosen.map(heldOf), situation);
+    given.state === 'paused'
+      ? mindOf(heldAgain(chosen.map(heldOf)))
+      : mindOf(stillOff(chosen.map(heldOf), situation).mind, closedText(chosen, locations));
   const of = given.namespace === '' ? '' : ` of ${given.namespace}`;
   return { effect: 'satisfied', because: `all ${chosen.length} Schedules${of} ${because}`, ...left };
+}
+
+/** Velero refuses a backup into a read-only location (fact 25). */
+function closedText(schedules: readonly ScheduleFacts[], locations: readonly LocationFacts[]): string | undefined {
+  const [text] = schedules.flatMap(({ name, pausedField, location }) => {
+    const own = locations.find((one) => (location === undefined ? one.isDefault : one.name === location));
+    return pausedField !== true && own?.readOnly
+      ? `Schedule ${name} makes NO backup while storage location ${own.name} is read-only`
+      : [];
+  });
+  return text;
 }
 
 function heldOf({ name, namespace, uid, pausedField, annotations, operator }: ScheduleFacts): Held {

@@ -1,4 +1,6 @@
-import type { Finding } from '../../model/proof.ts';
+import { hasEnded, type RunState } from '../../journal/fold.ts';
+import type { Question } from '../../model/question.ts';
+import { type Finding, isProven } from '../../model/proof.ts';
 import { commandWrapped, wrapped } from './layout.ts';
 
 const MARKS: Readonly<Record<Finding['state'], string>> = { bad: 'BAD', unseen: '?', ok: 'ok' };
@@ -25,4 +27,13 @@ export function proofLines(findings: readonly Finding[], width: number): string[
           ...commandWrapped(look, width, ''),
         ]),
   ];
+}
+
+/** It rests because its last look did not find everything as it should be. */
+export function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean {
+  if (outcome !== 'paused' || proof === undefined || isProven(proof.findings)) return false;
+  // a resume that stops at another question has not looked again
+  const isOfLook = ({ kind, step = '' }: Question): boolean => kind === 'trouble' && !Object.hasOwn(steps, step);
+  const isAskedSince = openQuestions.some(({ question, at }) => !isOfLook(question) && at > proof.at);
+  return !isAskedSince && Object.values(steps).every(hasEnded);
 }

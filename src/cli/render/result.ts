@@ -5,15 +5,13 @@ import { shortRun } from '../../model/short-run.ts';
 import { counted } from '../../model/counted.ts';
 import { formatDuration } from '../../model/duration.ts';
 import { drctlCommand, quoted } from '../../model/quote.ts';
-import { isProven } from '../../model/proof.ts';
-import type { Question } from '../../model/question.ts';
 import type { RunResult } from '../../engine/runs/outcome.ts';
-import { doneChanges, hasEnded, lostChanges, type RunState } from '../../journal/fold.ts';
+import { doneChanges, lostChanges, type RunState } from '../../journal/fold.ts';
 import { titleOfStep } from '../../journal/step-title.ts';
 import { leftoversOf, type Leftover } from '../../report/leftovers.ts';
 import { earlierText, isUnseen, lostIn, withoutKnownLoss } from '../../report/lost.ts';
 import { commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
-import { proofLines } from './proof.ts';
+import { isUnproven, proofLines } from './proof.ts';
 import { capitalised, sentence } from './sentence.ts';
 import { exceptionTexts, inOrder, stepsText } from './status.ts';
 import { unfinishedLines, waitingTexts } from './unfinished.ts';
@@ -72,15 +70,6 @@ function headOf({ outcome, exit, state }: RunResult): string {
   if (isUnproven(state)) return 'NOT PROVEN';
   const head = exit === 'failed' ? 'FAILED' : (HEADS[outcome] ?? outcome);
   return state.proof ? head.replace(/^DONE/, 'RECOVERED') : head;
-}
-
-/** It rests because its last look did not find everything as it should be. */
-function isUnproven({ outcome, proof, steps, openQuestions }: RunState): boolean {
-  if (outcome !== 'paused' || proof === undefined || isProven(proof.findings)) return false;
-  // a resume that stops at another question has not looked again
-  const isOfLook = ({ kind, step = '' }: Question): boolean => kind === 'trouble' && !Object.hasOwn(steps, step);
-  const isAskedSince = openQuestions.some(({ question, at }) => !isOfLook(question) && at > proof.at);
-  return !isAskedSince && Object.values(steps).every(hasEnded);
 }
 
 /** The first warning about a Change of each step, and what the step itself has noted. */
@@ -196,7 +185,7 @@ function whatIsLeft(state: RunState): [label: string, when: string, then: string
 
 /** Each command stands alone, in the first column, under the sentence that says what it does. */
 function nextLines(result: RunResult, width: number): string[] {
-  const { run, outcome, exit, state, waitingFor } = result;
+  const { run, outcome, state, waitingFor } = result;
   const { opened } = state;
   const name = shortRun(run);
   const [lost] = Object.values(state.steps).flatMap((step) => lostChanges(step));
@@ -215,7 +204,7 @@ function nextLines(result: RunResult, width: number): string[] {
     next.push(['Read and answer the question:', `drctl answer ${name} ${asked.number}`]);
   else if (outcome === 'paused' && isOver(state) && undone !== undefined)
     next.push(['Answer it on a terminal:', drctlCommand('undo', name, undone)]);
-  if (exit === 'driven') next.push(['Watch it:', `drctl status ${name} --watch`]);
+  if (outcome === 'running') next.push(['Watch it:', `drctl status ${name} --watch`]);
   else if (!isOver(state)) {
     const manifests = state.manifestsAt === undefined ? '' : ` --manifests ${quoted(state.manifestsAt)}`;
     next.push(...choiceCommand(result), [

@@ -5,8 +5,9 @@ import { titleOfStep } from '../../journal/step-title.ts';
 import { counted } from '../../model/counted.ts';
 import type { RunDriver } from '../../ports/run-store.ts';
 import { isOver, outcomeText } from '../../model/outcome.ts';
+import { lostIn } from '../../report/lost.ts';
 import { columns, commandWrapped, headline, section, wrapped, type Look } from './layout.ts';
-import { proofLines } from './proof.ts';
+import { isUnproven, proofLines } from './proof.ts';
 import { unfinishedLines } from './unfinished.ts';
 import { labelOfRun, minuteText, momentText, sinceText, undoingText } from './words.ts';
 
@@ -29,7 +30,7 @@ export function statusText(run: string, state: RunState, held: RunDriver | undef
     ...(state.undoing === undefined ? [] : wrapped(undoingText(name, state.undoing), width)),
     ...(isStill(state, held) ? ['Continue:', ...commandWrapped(`drctl resume ${name}`, width, '')] : []),
     ...questionLines(name, state, look),
-    ...(isOver(state) ? [] : soFarLines(state, width)),
+    ...(isOver(state) ? section('LOST', lostIn(state), width) : soFarLines(state, width)),
     ...section('NOT KNOWN', lostTexts(steps), width),
     ...(isStill(state, held)
       ? unfinishedLines(state, width)
@@ -84,6 +85,7 @@ export function titleOf({ opened }: RunState): string {
 
 function headOf(state: RunState, held: RunDriver | undefined): string {
   if (isInterrupted(state, held)) return 'INTERRUPTED';
+  if (isUnproven(state)) return 'NOT PROVEN';
   // a to-do that is left open is not why a run has paused after a no
   const isDeclined = state.answers.at(-1)?.answer.value === 'no' && state.outcome === 'paused';
   const isWorking = state.outcome === 'running' && workingSteps(state).some((step) => !hasEnded(step));

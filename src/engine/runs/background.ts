@@ -84,6 +84,10 @@ export function unheardText(words: readonly InboxWord[]): string | undefined {
   );
 }
 
+function isNo({ word, data }: InboxWord): boolean {
+  return word === 'decline' || (word === 'approve' && isJsonObject(data) && [data['value']].flat().includes('no'));
+}
+
 function becauseOf({ data }: InboxWord): string | undefined {
   return isJsonObject(data) && typeof data['because'] === 'string' ? data['because'] : undefined;
 }
@@ -94,7 +98,9 @@ async function readInbox(
   store: RunStore,
   { heard, unheard }: { readonly heard: InboxWord[]; readonly unheard: readonly InboxWord[] },
 ): Promise<void> {
-  for (const word of await store.inbox(context.recorder.run)) {
+  // a process that has hung may find a yes and a no to one question
+  const words = (await store.inbox(context.recorder.run)).toSorted((a, b) => Number(isNo(b)) - Number(isNo(a)));
+  for (const word of words) {
     if ([...unheard, ...heard].some(({ id }) => id === word.id)) continue;
     await obey(word, context);
     if (isStop(word)) heard.push(word);
@@ -121,6 +127,13 @@ async function obey(
           code: 'warning',
           level: 'warning',
           data: { because: `${word.by} answered ${subject}: ${problem}` },
+        });
+      const given = context.recorder.state.answers.findLast(({ id }) => id === subject)?.answer;
+      // both have seen the question open, and one of them does not want it
+      if (problem !== undefined && isNo(word) && given && given.value !== 'no')
+        context.drain.start({
+          is: 'paused',
+          because: `${word.by} said no, just after ${given.by} had answered "${given.value}". That answer still counts if you resume`,
         });
       return;
     }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { veleroSchedule } from '../../../src/actions/velero/schedule.ts';
+import { velero } from '../../inventory/objects.ts';
 import { changesIn, planIn } from '../planning.ts';
 
 it('does not pause a Schedule that leaves the namespace out', async () => {
@@ -13,4 +14,16 @@ it('does not pause a Schedule that leaves the namespace out', async () => {
   );
   const planned = await planIn(veleroSchedule, { namespace: 'shop', state: 'paused' }, { objects });
   expect(changesIn(planned).map(({ object }) => object.name)).toEqual(['all', 'other']);
+});
+
+it.each([
+  ['ReadOnly', true],
+  ['ReadWrite', false],
+])('a Schedule goes on, and its storage is %s: warned %s', async (accessMode, isWarned) => {
+  const objects = [
+    velero('Schedule', 'hourly', { spec: { template: { includedNamespaces: ['shop'] } } }),
+    velero('BackupStorageLocation', 'default', { spec: { default: true, accessMode } }),
+  ];
+  const planned = await planIn(veleroSchedule, { namespace: 'shop', state: 'as-before' }, { objects });
+  expect(JSON.stringify(planned).includes('makes NO backup')).toBe(isWarned);
 });
