@@ -1,14 +1,16 @@
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { digestOf } from '../model/digest.ts';
 import { type Identity, stricterOf, type Target } from '../model/target.ts';
-import { DrctlError } from '../model/errors.ts';
+import { DrctlError, isDrctlError } from '../model/errors.ts';
 import type { Json } from '../model/json.ts';
 import { isJsonObject } from '../model/json.ts';
 import type { RunOpened } from '../model/journal.ts';
 import { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { resumeRun } from '../engine/runs/resume.ts';
-import { foldRun, type RunState } from '../journal/fold.ts';
+import { onlyKeeps } from '../engine/planning/look.ts';
+import { CANNOT_SEE } from '../ports/read-world.ts';
+import { foldRun, hasEnded, type RunState } from '../journal/fold.ts';
 import { compareRunbooks, outlineOf, frameDifferences } from '../runbook/compare.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
@@ -53,19 +55,20 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   if (command.backup !== undefined) assertRestores(id, now.runbook, state, tools);
   const parameters = await pinnedParameters(opened, store);
   const manifestsAt = command.manifestsAt !== undefined && { manifestsAt: resolve(command.manifestsAt) };
-  const session = await openSession(
-    {
-      runbook: now.runbook,
-      parameters: withDefaults(parameters, now.runbook),
-      target,
-      baseDir: baseDirOf(opened.options) ?? now.baseDir,
-      userAgent: id,
-      ...manifestsAt,
-      ...toldOf(toldSince(opened, toldOf(command))),
-      ...(command.impactAgo !== undefined && { impactAgo: command.impactAgo }),
-    },
-    tools,
-  );
+  const request = {
+    runbook: now.runbook,
+    parameters: withDefaults(parameters, now.runbook),
+    target,
+    baseDir: baseDirOf(opened.options) ?? now.baseDir,
+    userAgent: id,
+    ...manifestsAt,
+    ...toldOf(toldSince(opened, toldOf(command))),
+    ...(command.impactAgo !== undefined && { impactAgo: command.impactAgo }),
+  };
+  const session = await openSession(request, tools).catch((error: unknown) => {
+    if (!isDrctlError(error, CANNOT_SEE) || !isToKeep(now.runbook, state, command)) throw error;
+    return openSession({ ...request, isUnchecked: true }, tools);
+  });
   try {
     const drive = await driveRequestOf(
       session,
@@ -101,6 +104,12 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   } finally {
     await session.opened.close();
   }
+}
+
+/** Somebody has said yes, and the volumes are not kept yet. The engine does that even while AWS or a hub cannot be reached. A new incident start has to be checked. */
+function isToKeep({ phases }: Runbook, { answers, steps }: RunState, { impactAt, impactAgo }: GivenImpact): boolean {
+  const isLeft = phases.some((phase) => phase.steps.some((step) => onlyKeeps(step) && !hasEnded(steps[step.id])));
+  return isLeft && (impactAt ?? impactAgo) === undefined && answers.some(({ answer }) => answer.value === 'yes');
 }
 
 export function openedOf(run: string, state: RunState): RunOpened {

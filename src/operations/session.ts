@@ -19,7 +19,7 @@ import type { OpenWorld, Toolbox } from './toolbox.ts';
 import { type Told, toldOf, type ToldOfDisks, toldSince } from '../model/told.ts';
 
 /** One runbook on one target, opened: what plan, run and resume share. */
-export interface Session extends Told {
+export interface Session extends Told, Pick<SessionRequest, 'isUnchecked'> {
   readonly runbook: Runbook;
   readonly parameters: JsonObject;
   readonly target: Target;
@@ -44,6 +44,8 @@ export interface SessionRequest extends GivenImpact, ToldOfDisks {
   readonly pinned?: Readonly<Record<string, string>>;
   /** Where the manifests lie on this machine. It stands for the path that the steps name, or for the directory that has all their paths. */
   readonly manifestsAt?: string;
+  /** The incident start and the region were checked when the run began, and cannot be now. The caller stays unknown. */
+  readonly isUnchecked?: true;
 }
 
 /** Opens the world and reads every manifest once: what was read is what is planned, shown, pinned and applied. */
@@ -69,12 +71,15 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
     opened,
     baseDir: request.baseDir,
     savedEarlier: saved,
+    ...(request.isUnchecked && { isUnchecked: request.isUnchecked }),
     ...toldSince({}, request),
   };
-  let impact: ImpactByTarget;
+  let impact: ImpactByTarget = {};
   try {
-    impact = await impactByTarget(request, opened.world);
-    await assertRegion(request.target.name, opened.world);
+    if (!request.isUnchecked) {
+      impact = await impactByTarget(request, opened.world);
+      await assertRegion(request.target.name, opened.world);
+    }
     for (const file of await manifestsOf(request, paths, opened.world)) pinned.set(file.path, file.text);
   } catch (error) {
     await opened.close();
@@ -199,7 +204,7 @@ export function assertSteps(names: readonly string[], { runbook, parameters, tar
 export async function driveRequestOf(session: Session, options: DriveOptions, tools: Toolbox): Promise<DriveRequest> {
   assertSteps(Object.keys(options.skip), session);
   const driver = tools.driver();
-  const caller = await session.opened.world.caller();
+  const caller = session.isUnchecked ? {} : await session.opened.world.caller();
   return {
     runbook: session.runbook,
     parameters: session.parameters,

@@ -38,7 +38,7 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
   return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
 }
 
-const TURNED_AWAY: ReadonlySet<string> = new Set(['ClusterBusy', 'ClocksDiffer', 'InvalidParameters']);
+const TURNED_AWAY: ReadonlySet<string> = new Set(['ClusterBusy', 'ClocksDiffer', 'InvalidParameters', CANNOT_SEE]);
 
 /** A deletion does not wait. So a run that was to keep volumes, and is turned away, gives the command for that. */
 export function withWayToKeep(error: unknown, target: Target, namespace: string): unknown {

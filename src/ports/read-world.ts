@@ -1,5 +1,6 @@
 import { isDrctlError } from '../model/errors.ts';
 import type { Json } from '../model/json.ts';
+import type { Endpoint } from '../model/object-ref.ts';
 import type { Identity } from '../model/target.ts';
 import type { Clock } from './clock.ts';
 import type { CloudReader } from './disks.ts';
@@ -145,8 +146,8 @@ export interface ReadWorld {
   http(request: HttpRequest): Promise<HttpAnswer>;
   /** All files below a directory, or the one file, sorted by path; the bytes a run has pinned where it pinned them. */
   files(path: string): Promise<readonly SourceFile[]>;
-  /** Who answers at each endpoint, read afresh. */
-  identity(): Promise<Identity>;
+  /** Who answers at each endpoint, read afresh. With `only`, at the cluster and at those endpoints, and without the nodes. */
+  identity(only?: readonly Endpoint[]): Promise<Identity>;
   /** Who we are: Kubernetes user (SelfSubjectReview) and AWS caller ARN, where they can be known. */
   caller(): Promise<{ readonly kubernetes?: string; readonly aws?: string }>;
   /** This machine's: what it measures and journals with. */

@@ -97,7 +97,11 @@ export function openWorld(options: WorldOptions): Promise<World> {
         ? readThrough(request, (endpoint) => kube(endpoint).api)
         : readHttp(request, transport, dispatcher, userAgent),
     files: async (path) => (await readFiles(path, options.pinned)).map((file) => sealedFile(file, vault)),
-    identity: () => identityOf(cluster, argocd, aws, target.argocd?.context),
+    identity: (only) => {
+      const ifAsked = <T>(endpoint: Endpoint, one: T) => (only?.includes(endpoint) === false ? undefined : one);
+      const parts = { cluster, argocd: ifAsked('argocd', argocd), aws: ifAsked('aws', aws) };
+      return identityOf(parts, only === undefined, target.argocd?.context);
+    },
     caller: () => callerOf(cluster, aws),
   };
   return Promise.resolve({
@@ -137,18 +141,21 @@ function pick({ retry, timeoutMs }: WorldOptions) {
 }
 
 async function identityOf(
-  cluster: Kube,
-  argocd: Kube | undefined,
-  aws: Cloud | undefined,
+  {
+    cluster,
+    argocd,
+    aws,
+  }: { readonly cluster: Kube; readonly argocd: Kube | undefined; readonly aws: Cloud | undefined },
+  withNodes: boolean,
   hub = '',
 ): Promise<Identity> {
   const cloud = aws && (await aws.identity());
-  const own = await clusterIdentity(cluster.api, cloud?.account);
+  const own = await clusterIdentity(cluster.api, cloud?.account, withNodes);
   const ofHub = (error: unknown): never => {
     if (!(error instanceof CannotSee)) throw error;
     throw new CannotSee(`the cluster of Argo CD (context ${hub})`, error.failure, 'argocd');
   };
-  const argo = argocd && (await clusterIdentity(argocd.api, cloud?.account).catch(ofHub));
+  const argo = argocd && (await clusterIdentity(argocd.api, cloud?.account, withNodes).catch(ofHub));
   return {
     cluster: own,
     ...(argo && { argocd: argo }),

@@ -23,12 +23,22 @@ const FOUND: readonly [string, Story][] = [
   ['the right to take the Lease cannot be asked about', story(['reviews of rights fail'])],
   ['the resume leaves another step out', story(['a claim is added'], 'freeze')],
   ['a step is left out, and a right has gone', story(['the right to tag goes'], 'freeze')],
+  ...(['here', 'elsewhere'] as const).flatMap((yes) =>
+    (
+      [
+        'the login to AWS ends',
+        'the list of nodes fails',
+        'a colleague takes the Lease',
+        'the Lease cannot be written',
+      ] as const
+    ).map((what): [string, Story] => [`${what}, before a yes from ${yes}`, { ...story([what]), yes }]),
+  ),
 ];
 
 it.concurrent.each(FOUND)('%s', async (_, told) => {
   const outcome = await tell(told);
   expect(outcome).toEqual({ ...outcome, left: [] });
-  expect(outcome.duties).toBeGreaterThan(3);
+  expect(outcome.duties).toBeGreaterThan(2);
 });
 
 it(

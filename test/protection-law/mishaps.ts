@@ -21,19 +21,21 @@ import type { Duty } from './duties.ts';
 
 export interface Mishap {
   /** Whether drctl cannot do that any more, for a reason that docs/safety.md states. */
-  excuses?(duty: Duty): boolean;
+  excuses?(duty: Duty, story: { readonly yes: 'here' | 'elsewhere' }): boolean;
   happen(admin: Admin, sandbox: Sandbox, world: World): unknown;
 }
 
 const SCHEDULE: Name = { ...LOCATION, kind: 'Schedule', name: 'hourly' };
 const SHOP: Name = { apiVersion: 'v1', kind: 'Namespace', name: 'shop' };
 const FAR = { server: 'https://far.example:6443', namespace: 'shop' };
+const FAILS = { status: { code: 500 } };
 const DENIED = { status: { code: 403, reason: 'Forbidden', message: 'denied by a policy' } };
 
 const of =
   (step: string) =>
   (duty: Duty): boolean =>
     duty.step === step;
+const isKeeping = ({ step }: Duty): boolean => step === 'retain' || step === 'snapshots';
 const NOTHING = (): boolean => false;
 
 function refused(verb: string, resource: string, excuses: (duty: Duty) => boolean = NOTHING): Mishap {
@@ -126,6 +128,29 @@ export const MISHAPS = {
     happen: (_, sandbox) => sandbox.setRights('admin', { allow: ['Describe*'], deny: [] }),
   },
   'the right to tag comes': { happen: (_, sandbox) => sandbox.setRights('admin', { allow: ['*'], deny: [] }) },
+  'the login to AWS ends': {
+    excuses: (duty, { yes }) => (yes === 'here' ? duty.step === 'hold' : !isKeeping(duty)),
+    happen: (_, { faults }) =>
+      ['sts', 'ec2'].map((resource) => faults.add({ match: { resource }, action: { unauthorized: true } })),
+  },
+  'the list of nodes fails': {
+    excuses: (duty, { yes }) => yes === 'elsewhere' && !isKeeping(duty),
+    happen: (_, { faults }) => faults.add({ match: { client: 'drctl/', resource: 'nodes' }, action: FAILS }),
+  },
+  'a colleague takes the Lease': {
+    excuses: (duty) => !isKeeping(duty),
+    happen: (admin) =>
+      admin.create({
+        apiVersion: 'coordination.k8s.io/v1',
+        kind: 'Lease',
+        metadata: { name: 'drctl', namespace: 'kube-system' },
+        spec: { holderIdentity: 'theirs' },
+      }),
+  },
+  'the Lease cannot be written': {
+    excuses: (duty) => !isKeeping(duty),
+    happen: (_, { faults }) => faults.add({ match: { verb: 'create', resource: 'leases' }, action: FAILS }),
+  },
   'reviews of rights fail': refused('create', 'selfsubjectaccessreviews'),
   'volumes may not be changed': refused('patch', 'persistentvolumes', of('retain')),
   'Applications may not be changed': refused('patch', 'applications', of('freeze')),

@@ -143,7 +143,7 @@ class Trial {
     this.#log.push(`asked ${step ?? 'run'}:${kind}: ${text}`);
     if (this.#duties) return later;
     const isExcused = (duty: Duty): boolean =>
-      [...before, ...between].some((name) => (MISHAPS[name] as Mishap).excuses?.(duty));
+      [...before, ...between].some((name) => (MISHAPS[name] as Mishap).excuses?.(duty, this.#story));
     const duties = dutiesIn(this.#sandbox);
     await this.#happen(between);
     this.#duties = duties.filter((one) => !isExcused(one) && (yes === 'here' || one.step !== skip));

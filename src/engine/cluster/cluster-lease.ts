@@ -34,7 +34,7 @@ export interface LeaseParts {
   readonly door: Door;
   readonly clock: Clock;
   readonly host: Pick<Host, 'tell'>;
-  readonly identity: Pick<IdentityGuard, 'verify'>;
+  readonly identity: Pick<IdentityGuard, 'verifyOnly'>;
   /** Throws `Fenced` when somebody else drives by now. */
   readonly check: () => Promise<void>;
   readonly stopNow: AbortSignal;
@@ -100,7 +100,7 @@ export class ClusterLease {
     const seen = await readLease(this.#parts.world);
     if (!seen || 'unavailable' in seen || seen.holder === undefined) return;
     if (seen.holder !== this.#parts.run || seen.drivenBy !== this.#holder().drivenBy)
-      throw leaseBusy(seen, this.#parts.contexts);
+      throw leaseBusy(seen, this.#parts.contexts, this.#parts.run);
   }
 
   /** The run has ended: clears the holder. Never throws: a run that ended has ended. */
@@ -117,7 +117,7 @@ export class ClusterLease {
       const seen = await readLease(this.#parts.world);
       if (seen && 'unavailable' in seen) return this.#goWithout(seen.unavailable);
       if (seen && (await this.#isInTheWay(seen))) return this.#goWithout(`run ${seen.holder} has it, as was said`);
-      await this.#parts.identity.verify();
+      await this.#parts.identity.verifyOnly(['cluster']);
       try {
         this.#held = await this.#send(takingWrite(seen, this.#holder(), this.#parts.clock.now()));
         return;
@@ -135,7 +135,7 @@ export class ClusterLease {
     const { holder } = seen;
     if (holder === undefined || holder === run || (await isOver(holder, store))) return false;
     if (holder === alongside) return true;
-    throw leaseBusy(seen, this.#parts.contexts);
+    throw leaseBusy(seen, this.#parts.contexts, this.#parts.run);
   }
 
   async #send(write: KubeWrite): Promise<LeaseSeen> {

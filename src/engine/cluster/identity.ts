@@ -1,10 +1,12 @@
 import { DrctlError } from '../../model/errors.ts';
+import type { Endpoint } from '../../model/object-ref.ts';
 import type { ClusterIdentity, Identity, Target } from '../../model/target.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ReadWorld } from '../../ports/read-world.ts';
 
 /** A gap longer than this since the last look, and the identity is read again before a write (promise 6). */
 const MAX_GAP = 60_000;
+const ALL = 'all';
 
 /**
  * The right cluster, or nothing. Read through the client that writes: once per step or batch that writes, after new
@@ -14,8 +16,9 @@ export class IdentityGuard {
   readonly #target: Target;
   readonly #world: ReadWorld;
   readonly #clock: Clock;
-  #verifiedAt: number | undefined;
-  #verifying: Promise<Identity> | undefined;
+  /** Monotonic times, by what was looked at: an endpoint, or `ALL`. */
+  readonly #verifiedAt = new Map<string, number>();
+  readonly #verifying = new Map<string, Promise<unknown>>();
 
   constructor(target: Target, world: ReadWorld, clock: Clock) {
     this.#target = target;
@@ -27,22 +30,39 @@ export class IdentityGuard {
     const found = await this.#world.identity();
     const differences = compareIdentity(this.#target, found);
     if (differences.length > 0) throw wrongCluster(this.#target, differences);
-    this.#verifiedAt = this.#clock.monotonic();
+    this.#verifiedAt.set(ALL, this.#clock.monotonic());
     return found;
   }
 
-  /** Many Changes of one batch that come after a gap share one look. */
-  async verifyIfStale(): Promise<void> {
-    if (this.#verifiedAt !== undefined && this.#clock.monotonic() - this.#verifiedAt <= MAX_GAP) return;
-    this.#verifying ??= this.verify().finally(() => {
-      this.#verifying = undefined;
-    });
-    await this.#verifying;
+  /** The cluster, and these endpoints. Protection of the cluster must not wait for a login to AWS, or for a hub. */
+  async verifyOnly(endpoints: readonly Endpoint[]): Promise<void> {
+    const found = await this.#world.identity(endpoints);
+    const isLeftOut = (one: Endpoint): boolean => !endpoints.includes(one);
+    const { pinned } = this.#target;
+    const rest = {
+      ...(pinned?.aws && isLeftOut('aws') && { aws: pinned.aws }),
+      ...(pinned?.argocd && isLeftOut('argocd') && { argocd: pinned.argocd }),
+    };
+    // a pin may need what was left out, as the account or the nodes: only the whole look refuses
+    if (compareIdentity(this.#target, { ...rest, ...found }).length > 0) await this.verify();
+    for (const one of endpoints) this.#verifiedAt.set(one, this.#clock.monotonic());
+  }
+
+  /** Many Changes of one batch that come after a gap share one look. With `only`, as `verifyOnly`. */
+  async verifyIfStale(only?: Endpoint): Promise<void> {
+    const key = only ?? ALL;
+    const last = Math.max(...[ALL, key].map((one) => this.#verifiedAt.get(one) ?? -Infinity));
+    if (this.#clock.monotonic() - last <= MAX_GAP) return;
+    const look =
+      this.#verifying.get(key) ??
+      (only === undefined ? this.verify() : this.verifyOnly([only])).finally(() => this.#verifying.delete(key));
+    this.#verifying.set(key, look);
+    await look;
   }
 
   /** New credentials may be somebody else's: the next write looks again. */
   forget(): void {
-    this.#verifiedAt = undefined;
+    this.#verifiedAt.clear();
   }
 }
 

@@ -166,14 +166,21 @@ export function leaseRemoval(contexts: Contexts | undefined): string {
   return inPlace('kubectl -n kube-system delete lease drctl', 'cluster', contexts);
 }
 
-export function leaseBusy(seen: LeaseSeen, contexts: Contexts): DrctlError {
+/** `own`: the run that is turned away, where it is open already. */
+export function leaseBusy(seen: LeaseSeen, contexts: Contexts, own?: string): DrctlError {
   const run = seen.holder ?? '';
+  const beside = 'both can run at once, and then neither starts what the other has stopped. For that';
   return new DrctlError('ClusterBusy', 'user', `another run on this cluster is not finished: ${heldWords(seen)}`, {
     exit: 'driven',
     nextSteps: [
       `talk to them first. PLACE is the directory or bucket where that run is kept: drctl status ${run} --state PLACE`,
       `to continue it there: drctl resume ${run} --state PLACE`,
-      `both can run at once, and then neither starts what the other has stopped. For that, add: ${alongsideFlags(run)}`,
+      ...(own === undefined
+        ? [`${beside}, add: ${alongsideFlags(run)}`]
+        : [
+            `${beside}, end this run: drctl abort ${own} --because REASON`,
+            `then type your drctl run command again, and add ${alongsideFlags(run)}`,
+          ]),
       `if that run and the place it is kept in are gone for good: ${leaseRemoval(contexts)}`,
     ],
   });

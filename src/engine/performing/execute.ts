@@ -214,7 +214,7 @@ async function performOne(
 /** A read that fails here is the world's trouble, not the run's: nothing was begun yet. */
 async function guard(change: Change, kind: ChangeKind, ex: Executor): Promise<One | (GuardVerdict & { go: true })> {
   try {
-    await ex.identity.verifyIfStale();
+    await ex.identity.verifyIfStale(ex.isUrgent ? change.object.endpoint : undefined);
     if (kind.guardedByServer?.(change)) return { go: true };
     const verdict = await kind.guard(change, ex.world);
     return verdict.go ? verdict : { is: 'moved', because: verdict.because };

@@ -288,3 +288,8 @@ export function gateNameOf(gate: Gate): 'confirm' | 'type-target' | 'checklist' 
   if (gate.confirm === 'type-target') return 'type-target';
   return gate.checklist ? 'checklist' : 'confirm';
 }
+
+/** It only sets policy Retain. No run ever sets that back, so such a step cannot be in the way of another run, and needs no Lease. */
+export function onlyKeeps({ uses }: { readonly uses: string }): boolean {
+  return uses === 'pv/retain' || uses === 'snapshot/retain';
+}

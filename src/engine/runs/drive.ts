@@ -29,6 +29,7 @@ import { Holds } from '../steps/holds.ts';
 import { doneIn, justDoneIn, syncedIn } from '../steps/just-done.ts';
 import { savedIn } from '../steps/saved.ts';
 import { IdentityGuard } from '../cluster/identity.ts';
+import { approvedSteps, keepInSpiteOf } from './keep-first.ts';
 import { runLanes } from './lanes.ts';
 import type { PlanContext } from '../planning/look.ts';
 import { overridesIn, tellUnusedOverrides, type GivenOverrides } from '../questions/override.ts';
@@ -229,14 +230,21 @@ export async function conduct(
   const background = startBackground(context, request.store, request.unheard);
   let ending: Ending;
   try {
-    ending = (await prepare()) ?? (await driveLanes(context, request));
+    const early = await prepare().catch(async (error: unknown) => {
+      await keepInSpiteOf(error, phasesUntil(context.runbook, request.untilPhase), context);
+      throw error;
+    });
+    ending = early ?? (await driveLanes(context, request));
   } catch (error) {
     ending = endingOfError(error);
     // A question beside the lanes (a broken hold) ends as well.
     context.drain.start({ is: 'failed', because: ending.because });
     if (ending.exit === 'failed')
       context.host.tell({ code: 'trouble', level: 'error', data: { because: ending.because } });
-    ending = withUnprotected(ending, context, protecting);
+    ending = withUnprotected(ending, context, [
+      ...protecting,
+      ...approvedSteps(context.runbook.phases, context).map(({ id }) => id),
+    ]);
   } finally {
     await background.stop();
   }

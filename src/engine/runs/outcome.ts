@@ -80,17 +80,28 @@ export function endingOfError(error: unknown): Ending {
   if (isDrctlError(error, 'Fenced') || (isSendError(error) && error.trouble === 'fenced'))
     return { outcome: 'running', exit: 'driven', because: messageOf(error) };
   const because = messageOf(error);
+  const withNext = [because, ...(isDrctlError(error) ? error.nextSteps : [])].join('\nNext: ');
   // Another run has the cluster: this one rests until that has ended.
   if (isDrctlError(error, 'ClusterBusy'))
-    return { outcome: 'paused', exit: 'driven', because, event: { type: 'run.paused', because, waitingFor: [] } };
+    return {
+      outcome: 'paused',
+      exit: 'driven',
+      because: withNext,
+      event: { type: 'run.paused', because, waitingFor: [] },
+    };
   // An API that does not answer now is no failure of the run: it rests, and can be resumed.
   if (WAITS.includes(troubleOf(error) ?? ''))
-    return { outcome: 'paused', exit: 'paused', because, event: { type: 'run.paused', because, waitingFor: [] } };
+    return {
+      outcome: 'paused',
+      exit: 'paused',
+      because: withNext,
+      event: { type: 'run.paused', because, waitingFor: [] },
+    };
   const exit = isDrctlError(error) ? error.exit : 'failed';
   return {
     outcome: exit === 'refused' ? 'refused' : 'failed',
     exit,
-    because: [because, ...(isDrctlError(error) ? error.nextSteps : [])].join('\nNext: '),
+    because: withNext,
     event: { type: 'run.paused', because, waitingFor: [] },
   };
 }

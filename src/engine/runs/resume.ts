@@ -97,9 +97,9 @@ function untilLeft(
 
 /** Everything that comes before the first step: who answers there, what still stands, what holds, what has regressed. */
 async function prepare(context: RunContext, request: ResumeRequest): Promise<Ending | undefined> {
+  await context.approvals.load(approvedPlans(context.recorder.state, request));
   const identity = await context.identity.verify();
   await context.lease.validateFree();
-  await context.approvals.load(approvedPlans(context.recorder.state, request));
   if (!(await knownServers(identity, context)) || !(await sameDefinition(context, request)))
     return endingNow(context, false);
   const mustAsk = (one: Plan): boolean => one.missing.length > 0 || !isApproved(context, request);

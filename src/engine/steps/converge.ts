@@ -251,7 +251,7 @@ async function perform(
   if (isStale()) return 'again';
   const tasks = items.filter((item) => item.changes.slice(0, item.ready).some(isTask));
   if (tasks.length > 0) return (await performTasks(instance, tasks, planned, context)) ? 'again' : 'stopped';
-  if (!(await sureOfCluster(instance, loop.performing, context))) return 'stopped';
+  if (!(await sureOfCluster(instance, planned, loop.performing, context))) return 'stopped';
   const changedBack = await changedBackText(items, loop);
   const executor = { ...context.executor, draining: restingOf(instance, context) };
   const isUrgent = planned.protects === true || stopsWriters(planned);

@@ -147,7 +147,7 @@ export async function undoStep(step: string, context: RunContext, laterRun?: str
   if (await lacksPermission(planned, context)) return 'stopped';
   if (!(await isAgreed(planned, plan, { instance, patience, laterRun }, context))) return 'stopped';
   await context.recorder.record({ type: 'step.began', step: instance.id, when: true });
-  if (!(await sureOfCluster(instance, patience, context))) return 'stopped';
+  if (!(await sureOfCluster(instance, planned, patience, context))) return 'stopped';
   const result = await performItems(instance.id, planned.items, context.executor);
   const because = `${result.done.length} of ${plan.changes.length} undone`;
   const complete = result.done.length === plan.changes.length;

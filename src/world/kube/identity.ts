@@ -12,9 +12,13 @@ const NODES = '100';
  * Who answers at this API server. `account` is that of the AWS caller, from which an EKS ARN can be told: EKS takes a token
  * only for the cluster whose name it was made for, and that name stands in the exec plugin's arguments.
  */
-export async function clusterIdentity(api: KubeApi, account: string | undefined): Promise<ClusterIdentity> {
+export async function clusterIdentity(
+  api: KubeApi,
+  account: string | undefined,
+  withNodes = true,
+): Promise<ClusterIdentity> {
   const place = await api.connection.place();
-  const [uid, nodeInstances] = await Promise.all([kubeSystemUid(api), nodeInstancesOf(api)]);
+  const [uid, nodeInstances] = await Promise.all([kubeSystemUid(api), withNodes ? nodeInstancesOf(api) : []]);
   const eksArn = eksArnOf(place.execArgs, place.server, account);
   return {
     kubeSystemUid: uid,
