@@ -18,6 +18,7 @@ import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { cloudOf, goneDisks } from './cloud-disks.ts';
 import type { Stake } from './holding.ts';
 import { diskLeft, type Left, leftData, namelessCopies, type Place, UNREAD } from './left-data.ts';
+import { lostClusterDisks } from './lost-cluster-disks.ts';
 import { notedReplicas } from './members.ts';
 import { leaving, notBack, wouldBeginEmpty } from './not-back.ts';
 import { onOtherData } from './other-data.ts';
@@ -82,7 +83,7 @@ export async function waitingAtStake(world: ReadWorld, asking: Asking): Promise<
 
 /**
  * For what deploys nobody knows where, or makes another deployer again. First all that waits in the namespaces at stake. Then the claims of any
- * namespace that have lost their volumes lately, and those of disks that this target has protected.
+ * namespace that have lost their volumes lately, and those of disks that this target has protected, or that a lost cluster has left.
  */
 export async function waitingAnywhere(world: ReadWorld, asking: Asking): Promise<string[]> {
   const { target } = asking;
@@ -101,7 +102,8 @@ export async function waitingAnywhere(world: ReadWorld, asking: Asking): Promise
   const freed = loose.flatMap(({ claim, handle }) => (claim ? [] : (ec2VolumeIdOf(handle) ?? [])));
   const used = new Set(volumes.flatMap(({ phase, handle }) => (phase === 'Bound' ? ec2VolumeIdOf(handle) : [])));
   const [free, marked] = await Promise.all([cloudOf(world, { ids: freed }), cloudOf(world, { tagged: HOLD_TAG })]);
-  const disks = [...free, ...marked.filter(({ tags }) => isHeldBy(target, tags))];
+  const ofLost = await lostClusterDisks(volumes, new Date(beganOf(world, asking)).toISOString(), world);
+  const disks = [...free, ...ofLost, ...marked.filter(({ tags }) => isHeldBy(target, tags))];
   const claimOn = new Map(volumes.map(({ handle, claim }) => [ec2VolumeIdOf(handle), claim]));
   const owners = [
     ...loose.map(({ claim }) => claim),

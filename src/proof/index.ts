@@ -64,13 +64,15 @@ import {
 export const prove: Prover = async (recovered, world) => {
   const { places, manifests, setAside = [], onlyData } = recovered;
   const said = await meantIn(manifests, world);
-  const { meant, databases, unread } = said;
-  const found = withNamed(places, [...meant, ...databases]).map(async (place) => {
+  const { meant, databases, destinations, unread } = said;
+  const named = withNamed(places, [...meant, ...databases]);
+  // what a deployer makes in another namespace is its own matter, but for claims
+  const found = withNamed(named, destinations).map(async (place) => {
     const findings = await seen(async () => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
         ...(place.isNamedOnly ? forAnotherRun(claims, place.namespace) : claims),
-        ...(onlyData ? [] : await workloadsIn(place, recovered, said, world)),
+        ...(onlyData || !named.includes(place) ? [] : await workloadsIn(place, recovered, said, world)),
       ];
       return there.length > 0 || place.isNamedOnly || onlyData
         ? there

@@ -1,6 +1,7 @@
 import { autoscaledIn } from '../inventory/autoscalers.ts';
 import type { Uses } from '../inventory/candidate.ts';
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
+import { destinationsOf } from '../inventory/destinations.ts';
 import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/dumped-claims.ts';
 import { usesIn } from '../inventory/dumped-uses.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
@@ -35,6 +36,8 @@ export interface FromManifests {
   readonly isOfPrimary: (key: string, choice: string) => boolean;
   /** StatefulSets at which no autoscaler aims. One without `replicas` starts with one member, however many it had. */
   readonly unscaled: readonly Meant[];
+  /** Where their Applications, ApplicationSets and deployers of Flux deploy, beside the namespace that these are in. */
+  readonly destinations: readonly { readonly namespace: string }[];
   readonly services: readonly Meant[];
   /** Those that no controller makes again. */
   readonly pods: readonly Meant[];
@@ -90,6 +93,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
         makesClaims: makesClaims(one),
       })),
     operated,
+    destinations: objects.flatMap(destinationsBeside),
     unscaled: objects.filter((one) => isWorkload(one) && one.kind === 'StatefulSet' && !isAutoscaled(one)).map(meantBy),
     isOfPrimary: (key, choice) => namesPrimary(key.slice(key.indexOf('/') + 1), choice, operated),
     services: objects.filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service').map(meantBy),
@@ -111,6 +115,12 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
     laterNeedsIn: (namespace) =>
       objectsIn(namespace).flatMap((one) => (one.kind === 'CronJob' ? needsOf(one, namespace) : [])),
   };
+}
+
+/** An app of apps deploys into the namespace of Argo CD, which has no data of an application. */
+function destinationsBeside(deployer: KubeObject): { namespace: string }[] {
+  const home = deployer.kind.startsWith('Application') ? deployer.metadata.namespace : undefined;
+  return destinationsOf(deployer).flatMap((namespace) => (namespace === home ? [] : { namespace }));
 }
 
 /** A group that is known as harmless may have such a kind all the same: a Prometheus, a Loki, a Tempo. */

@@ -87,24 +87,45 @@ export function placeFor({ name: claim, storageClass }: ExpectedClaim, placing: 
     .filter((pv) => pv.claim && isOwn(pv.claim.name) && all.includes(pv.zone ?? ''))
     .toSorted((a, b) => (b.createdAt ?? '').localeCompare(a.createdAt ?? ''));
   const ordinal = pod ? Math.max(...pods.map((one) => one.ordinal)) : ordinalOf(claim);
-  const zone = last?.zone ?? emptiestOf(all, { isOwn, ordinal }, placing.oldZones);
+  const zone = last?.zone ?? emptiestOf(all, letteredSeat(claim, placing) ?? seatOf({ isOwn, ordinal }, placing));
   return { zone, isGuess: !pod && !last && all.length > 1 };
 }
 
 /** The last number in the name of a claim: `data-db-2`, `db-2-wal`. */
 const MEMBER = /(?<=-)\d+(?=\D*$)/;
 
-/** Members often may not share a zone (`podAntiAffinity`). So those without a disk take turns on the zones that have the fewest of the others. */
-function emptiestOf(
-  zones: readonly string[],
-  { isOwn, ordinal }: Mounting,
-  oldZones: Placing['oldZones'],
-): string | undefined {
-  const others = new Map(
-    [...oldZones]
-      .filter(([name]) => !isOwn(name) && isOwn(name.replace(MEMBER, String(ordinal))))
-      .map(([name, zone]) => [Number(MEMBER.exec(name)?.[0]), zone]),
+/** The number of a member, and by their numbers the zones of those other members that have old disks. */
+interface Seat {
+  readonly ordinal: number;
+  readonly others: ReadonlyMap<number, string>;
+}
+
+function seatOf({ isOwn, ordinal }: Mounting, { oldZones }: Placing): Seat {
+  const others = [...oldZones]
+    .filter(([name]) => !isOwn(name) && isOwn(name.replace(MEMBER, String(ordinal))))
+    .map(([name, zone]) => [Number(MEMBER.exec(name)?.[0]), zone] as const);
+  return { ordinal, others: new Map(others) };
+}
+
+/** Crunchy gives a member four random characters. So the members of one instance set are numbered in the order of these. */
+const LETTERED = /^(.+)-(\w{4})-(?:pgdata|pgwal|[a-z0-9]+-tablespace)$/;
+
+function letteredSeat(claim: string, { zones, oldZones, renewed }: Placing): Seat | undefined {
+  const [, set, own] = LETTERED.exec(claim) ?? [];
+  if (own === undefined) return undefined;
+  const memberOf = (name: string): string[] => {
+    const [, other, member] = LETTERED.exec(name) ?? [];
+    return other === set && member !== undefined ? [member] : [];
+  };
+  const members = [...new Set([claim, ...renewed, ...zones.keys()].flatMap(memberOf))].toSorted();
+  const others = [...oldZones].flatMap(([name, zone]) =>
+    memberOf(name).flatMap((member) => (member === own ? [] : [[members.indexOf(member), zone] as const])),
   );
+  return { ordinal: members.indexOf(own), others: new Map(others) };
+}
+
+/** Members often may not share a zone (`podAntiAffinity`). So those without a disk take turns on the zones that have the fewest of the others. */
+function emptiestOf(zones: readonly string[], { ordinal, others }: Seat): string | undefined {
   const counts = zones.map((zone) => [...others.values()].filter((one) => one === zone).length);
   const emptiest = zones.filter((_, at) => counts[at] === Math.min(...counts));
   const turn = ordinal - [...others.keys()].filter((one) => one < ordinal).length;

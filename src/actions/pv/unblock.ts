@@ -221,7 +221,7 @@ function outsideLines({ claim: { namespace, name }, isCloudless }: Match): strin
     ];
   return [
     'if its disk was of Amazon EBS, give the target a region: repeat its "drctl target add" with --region',
-    'if you have a saved copy of its PersistentVolume, put it among the manifests, abort this run, and start namespace-deleted, or cluster-lost on a new cluster',
+    'if you have a saved copy of its PersistentVolume, or can write one, put it among the manifests. namespace-deleted and cluster-lost then go on with --accept-definition. From another runbook, abort this run, and start one of these',
   ];
 }
 

@@ -60,6 +60,8 @@ export function blockedByTemplate(
 /** Which member and which of its volumes it is, only a person knows. */
 function namingOf(manifest: KubeObject): string {
   const { name } = manifest.metadata;
+  if (manifest.kind === 'PostgresCluster')
+    return `Its operator calls it ${name}-SET-XXXX-pgdata, where SET is the instance set and XXXX are any four letters`;
   return operatorOf(manifest) === cloudNativePg
     ? `Its operator calls the claims of its members ${name}-1, ${name}-2, and those for the WAL ${name}-1-wal`
     : 'A StatefulSet calls it TEMPLATE-SET-0';

@@ -1,6 +1,7 @@
 import { isActing } from '../../inventory/acting.ts';
 import { fieldOf, listAt, textAt, textsAt } from '../../inventory/fields.ts';
-import { FLUX_DEPLOYERS, fluxNamespacesOf } from '../../inventory/flux.ts';
+import { destinationsOf } from '../../inventory/destinations.ts';
+import { FLUX_DEPLOYERS } from '../../inventory/flux.ts';
 import { ordinalsOf, setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
 import { groupOf } from '../../model/object-ref.ts';
@@ -27,6 +28,8 @@ export interface Made {
   readonly stems?: readonly string[];
   /** It brings StatefulSets back, and nothing tells which. */
   readonly bringsSets?: boolean;
+  /** A new deployer: nothing tells what it will make. */
+  readonly bringsAny?: true;
 }
 
 const MAKERS = new Set([
@@ -83,10 +86,8 @@ function startsNothing(change: Change): boolean {
 }
 
 function deployedTo(kind: string, object: KubeObject): readonly string[] {
-  if (kind === 'Application') return textAt(object, 'spec', 'destination', 'namespace')?.split(' ') ?? [];
   if (kind === 'Restore') return textsAt(object, 'spec', 'includedNamespaces').filter((one) => one !== '*');
-  const isFlux = kind === 'Kustomization' || kind === 'HelmRelease';
-  return isFlux && fieldOf(object, 'metadata') !== undefined ? fluxNamespacesOf({ ...object, kind }) : [];
+  return destinationsOf({ ...object, kind });
 }
 
 /** Undefined: none is. */
@@ -107,10 +108,7 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
       ? undefined
       : byDeployers(view.ofKind('argoproj.io', 'Application').filter((one) => deploysInto(one, metadata.name)));
   if (isKind(is, 'argoproj.io', 'ApplicationSet')) return was ? undefined : byTemplate(is);
-  if (isKind(is, 'argoproj.io', 'Application') || isFlux(is))
-    return reasonsToSync(is).some((one) => !was || !reasonsToSync(was).includes(one) || placeOf(was) !== placeOf(is))
-      ? byDeployers([is])
-      : undefined;
+  if (isKind(is, 'argoproj.io', 'Application') || isFlux(is)) return byDeployer(is, was);
   const made = !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
   return made && lacksClaims(is, view) ? { ...made, bringsSets: true } : made;
 }
@@ -130,6 +128,13 @@ function hasTemplate(manifest: unknown): boolean {
 function within(places: readonly string[], stems: readonly string[]): Made | undefined {
   const has = (claim: string): boolean => places.includes(claim.split('/')[0] ?? '');
   return places.length === 0 ? undefined : { named: false, has, stems };
+}
+
+function byDeployer(is: Thing, was: Thing | undefined): Made | undefined {
+  const isNew = (reason: string): boolean =>
+    !was || !reasonsToSync(was).includes(reason) || placeOf(was) !== placeOf(is);
+  const made = reasonsToSync(is).some(isNew) ? byDeployers([is]) : undefined;
+  return made && !was ? { ...made, bringsAny: true } : made;
 }
 
 function byDeployers(deployers: readonly Thing[]): Made | undefined {
@@ -198,7 +203,7 @@ function byTemplate({ object }: Thing): Made | undefined {
   const values = JSON.stringify(listAt(object, 'spec', 'generators'));
   const isMeant = (namespace = ''): boolean =>
     place.includes('{{') ? values.includes(`"${namespace}"`) : place === namespace;
-  return { named: false, has: (claim) => isMeant(claim.split('/')[0]) };
+  return { named: false, bringsAny: true, has: (claim) => isMeant(claim.split('/')[0]) };
 }
 
 function isFlux({ object: { apiVersion, kind } }: Thing): boolean {

@@ -31,6 +31,7 @@ export const emptyVolumes: ConsequenceRule = {
     const [first, ...more] = waiting.filter(
       ({ volume, claim }) =>
         made?.named === true ||
+        made?.bringsAny === true ||
         !isLoose(volume) ||
         (made?.bringsSets === true && /-\d+$/.test(claim)) ||
         made?.stems?.some((stem) => hasStem(claim, stem)),

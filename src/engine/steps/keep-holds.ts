@@ -6,7 +6,7 @@ import { alone } from '../questions/approvals.ts';
 import type { RunContext } from './run-context.ts';
 import type { Instance } from '../planning/environment.ts';
 import { foreseenStep } from '../planning/foreseen.ts';
-import { lookAt, plannedStepOf } from '../planning/look.ts';
+import { actionOf, lookAt, plannedStepOf } from '../planning/look.ts';
 import { tellNews } from './news.ts';
 import { reestablish } from './reestablish.ts';
 import { DEFAULT_TIMEOUT, Patience } from '../time.ts';
@@ -17,7 +17,10 @@ import { verdictOn } from './verdict.ts';
 export function keepHolds(context: RunContext, own?: string): Promise<void> {
   const { holds } = context;
   return holds.inTurn(async () => {
-    for (const instance of holds.kept)
+    // the run may pause at the first one that is broken: a tag that is missing must not hide a deployer that runs again
+    const isMark = ({ step }: Instance): boolean =>
+      actionOf(context.planning.catalogue, step.uses).establishes === 'mark';
+    for (const instance of holds.kept.toSorted((a, b) => Number(isMark(a)) - Number(isMark(b))))
       if (instance.id !== own) await holds.judge(instance.id, (broken) => keepOne(instance, context, broken));
   });
 }

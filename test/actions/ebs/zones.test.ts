@@ -184,3 +184,22 @@ it.each([
   );
   expect(place.zone).toBe(zone);
 });
+
+it.each([
+  [{}, ['a', 'b', 'c']],
+  [{ 'db-i1-mmmm-pgdata': 'a' }, ['b', 'c']],
+])('members of Crunchy take turns on the zones, beside the old disks %j', (old, wanted) => {
+  const oldZones = new Map(Object.entries(old));
+  const renewed = ['db-i1-abcd-pgdata', 'db-i1-mmmm-pgdata', 'db-i1-x7z9-pgdata'].filter((one) => !oldZones.has(one));
+  const nodes = ['a', 'b', 'c'].map((zone) => nodeFactsOf(nodeObject(`node-${zone}`, zone)));
+  const placing = {
+    objects: [],
+    nodes,
+    classes: [],
+    zones: oldZones,
+    oldZones,
+    renewed: new Set(renewed),
+    volumes: [],
+  };
+  expect(renewed.map((name) => placeFor({ namespace: 'shop', name }, placing).zone)).toEqual(wanted);
+});
