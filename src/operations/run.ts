@@ -31,8 +31,8 @@ export async function run(command: RunCommand, tools: Toolbox): Promise<RunResul
   try {
     return await runInSession(command, tools, endWarning);
   } catch (error) {
-    const told = kept === undefined ? error : withWayToKeep(error, command.target, kept);
-    throw withWayToProtect(told, command.target, namespace);
+    const told = withWayToProtect(error, command.target, namespace);
+    throw kept === undefined ? told : withWayToKeep(told, command.target, kept);
   } finally {
     endWarning();
   }
