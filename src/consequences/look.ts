@@ -19,6 +19,8 @@ import {
 } from '../ports/read-world.ts';
 import { isControllerDown, settingsIn } from './argocd-installation.ts';
 import { bindingsOfNewRoles } from './bindings.ts';
+import { mayDeployAnywhere } from '../inventory/destinations.ts';
+import { disksWithoutVolume, isOfLost } from '../inventory/free-disks.ts';
 import { claimsBehind } from './closed-namespaces.ts';
 import { definitionsOf, deployedDefinitions, ownedDefinitions } from './definitions.ts';
 import { heldByOwnerAmong } from './held-by-owner.ts';
@@ -121,14 +123,17 @@ async function withStrays(
   world: ReadWorld,
   cluster: OwnCluster | undefined,
 ): Promise<readonly Thing[]> {
-  const places = placesOfClaims(
+  const named = placesOfClaims(
     changes,
     things.map(({ object }) => object),
   );
-  if (places.length === 0) return things;
+  const lost = changes.some(({ object, before }) => before === null && mayDeployAnywhere(object)) ? cluster?.lost : [];
+  if (named.length === 0 && !lost?.length) return things;
   const endpoint = 'cluster';
   const isVolume = (one: Thing): boolean => one.endpoint === endpoint && one.object.kind === 'PersistentVolume';
   const pvs = things.filter(isVolume).map(({ object }) => pvFactsOf(object));
+  const left = lost?.length ? (await disksWithoutVolume(pvs, world.cloud)).filter((one) => isOfLost(one, lost)) : [];
+  const places = [...new Set([...named, ...left.flatMap((disk) => claimIn(disk)?.namespace ?? [])])];
   const strays = await straysIn(places, pvs, world, { endpoint, ...(cluster?.lost && { cluster }) });
   const owners = await ownersOfFree(pvs, world);
   const known = things.map((one): Thing => {

@@ -11,6 +11,18 @@ export function destinationsOf(object: KubeObject): string[] {
   return isFlux && fieldOf(object, 'metadata') !== undefined ? fluxNamespacesOf(object) : [];
 }
 
+/** The objects in its source may name their own namespaces, whatever its destination says. */
+export function mayDeployAnywhere({
+  apiVersion = '',
+  kind,
+}: {
+  readonly apiVersion?: string;
+  readonly kind: string;
+}): boolean {
+  if (kind === 'Kustomization') return apiVersion.includes('.fluxcd.io/');
+  return apiVersion.startsWith('argoproj.io/') && (kind === 'Application' || kind === 'ApplicationSet');
+}
+
 const PARAMETER = /\{\{\s*\.?(\w+)\s*\}\}/g;
 
 /** Only a list generator has its values in the manifest (argo-cd docs: applicationset, "List Generator"). */

@@ -39,6 +39,8 @@ import { snapshotsBeside } from './other-snapshots.ts';
 import { releaseFindings } from './releases.ts';
 import { findingsAmong, deployerFindings, unlistedFinding } from './deployers.ts';
 import { overwrittenFindings } from './overwritten.ts';
+import { otherNamespaceFindings } from './other-namespaces.ts';
+import { type Place, withNamed } from './places.ts';
 import { patroniFindings } from './patroni.ts';
 import { leftBehind } from './unnamed-cluster.ts';
 import { scratchOf } from './scratch.ts';
@@ -67,7 +69,8 @@ export const prove: Prover = async (recovered, world) => {
   const { meant, databases, destinations, unread } = said;
   const named = withNamed(places, [...meant, ...databases]);
   // what a deployer makes in another namespace is its own matter, but for claims
-  const found = withNamed(named, destinations).map(async (place) => {
+  const looked = withNamed(named, destinations);
+  const found = looked.map(async (place) => {
     const findings = await seen(async () => {
       const claims = await claimsIn(place, recovered, said, world);
       const there = [
@@ -91,6 +94,7 @@ export const prove: Prover = async (recovered, world) => {
     deployers,
     brought,
     expected,
+    seen(() => otherNamespaceFindings(new Set(looked.map(({ namespace }) => namespace)), recovered, said, world)),
     seen(() => endangeredFindings(recovered.endangered ?? [], world)),
   ].map(async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)));
   const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];
@@ -153,24 +157,6 @@ function goneFindings(setAside: readonly string[], disks: readonly CloudVolume[]
   return [
     { state: 'bad', text, gone, look: `aws ec2 describe-snapshots --filters Name=volume-id,Values=${gone[0] ?? ''}` },
   ];
-}
-
-interface Place extends RecoveredPlace {
-  /** Nobody said that something was deleted there: only its claims, and what the manifests name, are looked at. */
-  readonly isNamedOnly?: true;
-}
-
-/** What was applied to other namespaces than those of the run is looked at as well. */
-function withNamed(
-  places: readonly RecoveredPlace[],
-  named: readonly { readonly namespace?: string }[],
-): readonly Place[] {
-  const [first] = places;
-  const known = new Set(places.map(({ namespace }) => namespace));
-  const others = new Set(named.flatMap(({ namespace }) => namespace ?? []).filter((one) => !known.has(one)));
-  return first
-    ? [...places, ...[...others].map((namespace) => ({ ...first, namespace, isNamedOnly: true as const }))]
-    : places;
 }
 
 /** What could not be read is a finding, and keeps nothing else from being looked at. */

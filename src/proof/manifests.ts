@@ -1,7 +1,7 @@
 import { autoscaledIn } from '../inventory/autoscalers.ts';
 import type { Uses } from '../inventory/candidate.ts';
 import { isCustom, isOfDatabase, ORDERS } from '../inventory/custom-kinds.ts';
-import { destinationsOf } from '../inventory/destinations.ts';
+import { destinationsOf, mayDeployAnywhere } from '../inventory/destinations.ts';
 import { type DumpedClaim, dumpedClaimsIn, volumesByClaim } from '../inventory/dumped-claims.ts';
 import { usesIn } from '../inventory/dumped-uses.ts';
 import { fieldOf, numberAt, textAt } from '../inventory/fields.ts';
@@ -38,6 +38,8 @@ export interface FromManifests {
   readonly unscaled: readonly Meant[];
   /** Where their Applications, ApplicationSets and deployers of Flux deploy, beside the namespace that these are in. */
   readonly destinations: readonly { readonly namespace: string }[];
+  /** They have an Application, an ApplicationSet or a Kustomization. What these deploy can name any namespace. */
+  readonly hasDeployers: boolean;
   readonly services: readonly Meant[];
   /** Those that no controller makes again. */
   readonly pods: readonly Meant[];
@@ -93,6 +95,7 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
         makesClaims: makesClaims(one),
       })),
     operated,
+    hasDeployers: objects.some(mayDeployAnywhere),
     destinations: objects.flatMap(destinationsBeside),
     unscaled: objects.filter((one) => isWorkload(one) && one.kind === 'StatefulSet' && !isAutoscaled(one)).map(meantBy),
     isOfPrimary: (key, choice) => namesPrimary(key.slice(key.indexOf('/') + 1), choice, operated),

@@ -66,12 +66,15 @@ export async function missingFindings(all: Place, cloud: CloudReader, kube: Kube
  * A disk that was made for a claim which is not there, and whose PersistentVolume is gone. Where those of the other claims went in the disaster
  * too, it was in use like them. Where they did not, somebody may have left it behind long ago: that is told, and holds nothing up.
  */
-function withoutObject({ namespace, claims, volumes, strays, since, isSaid, now }: Place): Finding[] {
+function withoutObject({ namespace, claims, volumes, disks = [], strays, since, isSaid, now }: Place): Finding[] {
   const there = new Set(claims.map(({ name }) => name));
   const others = volumes.filter(({ claim }) => claim?.namespace === namespace);
   // a volume that somebody made just before the run is no witness of the time before the disaster
   const before = isSaid ? since : new Date(now - LATELY).toISOString();
-  const isOlder = others.some(({ createdAt = '' }) => !isSince(createdAt, { since: before }));
+  const isKept = ({ createdAt = '' }: PvFacts): boolean => !isSince(createdAt, { since: before });
+  const old = new Set(disks.flatMap(({ id, createTime }) => (isSince(createTime, { since: before }) ? [] : id)));
+  // a standby has old volumes of its own, beside those that were made again for the disks of the lost cluster
+  const isOlder = others.some(isKept) && others.every((pv) => isKept(pv) || !old.has(ec2VolumeIdOf(pv.handle) ?? ''));
   return strays
     .filter(({ pv, claim }) => !pv && !there.has(claim.name))
     .map(({ claim: { name }, disk: { id } }) => ({

@@ -60,6 +60,10 @@ describe('what people write is taken', () => {
     expect(ours).toEqual({ a: 400, b: 'no', c: '12:30', d: '2026-01-01', e: 'no', f: 15, g: '1_000' });
   });
 
+  it('a word without a digit before its exponent as a text', () => {
+    expect(read('[e123456, E2, ., 1e3, .5, -.inf]')).toEqual(['e123456', 'E2', '.', 1000, 0.5, -Infinity]);
+  });
+
   it('what drctl writes, as the same values again', () => {
     const value = { a: 'yes', b: '0400', c: '12:30', d: 'on', e: '1_000', f: '0x1f', g: true, h: 256, y: 'n', i: '' };
     expect(read(yamlOf(value))).toEqual(value);

@@ -133,8 +133,8 @@ function within(places: readonly string[], stems: readonly string[]): Made | und
 function byDeployer(is: Thing, was: Thing | undefined): Made | undefined {
   const isNew = (reason: string): boolean =>
     !was || !reasonsToSync(was).includes(reason) || placeOf(was) !== placeOf(is);
-  const made = reasonsToSync(is).some(isNew) ? byDeployers([is]) : undefined;
-  return made && !was ? { ...made, bringsAny: true } : made;
+  if (!reasonsToSync(is).some(isNew)) return undefined;
+  return was ? byDeployers([is]) : { named: false, has: () => false, ...byDeployers([is]), bringsAny: true };
 }
 
 function byDeployers(deployers: readonly Thing[]): Made | undefined {

@@ -1,5 +1,6 @@
 import { classNameOf } from '../../inventory/class-name.ts';
 import { isCustom } from '../../inventory/custom-kinds.ts';
+import { mayDeployAnywhere } from '../../inventory/destinations.ts';
 import { fieldOf, listAt, textAt } from '../../inventory/fields.ts';
 import { REBOUND } from '../../model/hold-mark.ts';
 import { pvFactsOf } from '../../inventory/persistent-volume.ts';
@@ -26,7 +27,12 @@ export const emptyVolumes: ConsequenceRule = {
       return setMadeAnew({ was, ...(orphans && { orphans }) }, view);
     if (!is) return was && follows ? madeAnew(was, follows, view) : [];
     const made = madeBy({ ...(was && { was }), is }, view);
-    const waiting = made ? waitingVolumes(is, view).filter(({ claim }) => made.has(claim)) : [];
+    // on a new cluster, a new deployer may bring any namespace of the lost one
+    const isAnywhere =
+      made?.bringsAny === true && mayDeployAnywhere(is.object) && (view.cluster?.lost ?? []).length > 0;
+    const waiting = made
+      ? waitingVolumes(is, view).filter(({ claim, volume }) => made.has(claim) || (isAnywhere && isLoose(volume)))
+      : [];
     // a disk without a PersistentVolume may be long forgotten: it counts only for what would make that very claim
     const [first, ...more] = waiting.filter(
       ({ volume, claim }) =>
@@ -76,7 +82,7 @@ function hasStem(claim: string, stem: string): boolean {
 function remedyOf(maker: Thing, volume: Thing): string {
   if (isKind(maker, '', 'Namespace')) return ', as Argo CD deploys into it by itself: protect-data first';
   if (isLoose(volume) && (DEPLOYERS.has(maker.object.kind) || maker.object.kind === 'Restore'))
-    return ': recover that claim first, as namespace-deleted does';
+    return ': recover that claim first, as namespace-deleted and cluster-lost do';
   const isUnnamed = isLoose(volume) && isCustom(maker.object.apiVersion, maker.object.kind);
   const [namespace, name] = ['namespace', 'name'].map((field) => textAt(volume.object, 'spec', 'claimRef', field));
   if (isUnnamed)

@@ -1,0 +1,93 @@
+import { disksWithoutVolume, isOfLost } from '../inventory/free-disks.ts';
+import { isMadeAfter, isReleasedSince } from '../inventory/lately.ts';
+import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
+import { isProvisioned } from '../inventory/provisioned.ts';
+import { claimIn } from '../inventory/strays.ts';
+import { counted } from '../model/counted.ts';
+import type { Finding } from '../model/proof.ts';
+import type { Recovered } from '../ports/prover.ts';
+import { type ReadWorld, targetTime } from '../ports/read-world.ts';
+import { diskOf } from './ground.ts';
+import type { FromManifests } from './manifests.ts';
+
+/** Old data of a claim that nothing uses. */
+interface Unused {
+  readonly namespace: string;
+  readonly name: string;
+  /** A disk or a PersistentVolume. */
+  readonly where: string;
+  /** It is of the lost cluster, or the manifests have it. Otherwise it may be long forgotten, or of another cluster. */
+  readonly isMeant: boolean;
+}
+
+const NAMED = 3;
+
+/**
+ * Old data in namespaces that nothing else looks at. A deployer of the manifests may deploy anywhere, whatever its destination says. So with
+ * one, a claim that began empty beside its old data is wrong, and old data of the lost cluster is in doubt. Without one, that data is only named.
+ */
+export async function otherNamespaceFindings(
+  seen: ReadonlySet<string>,
+  { since, cluster }: Pick<Recovered, 'since' | 'cluster'>,
+  said: Pick<FromManifests, 'dumped' | 'hasDeployers'>,
+  world: ReadWorld,
+): Promise<Finding[]> {
+  const lost = cluster?.lost ?? [];
+  if (since === undefined || (lost.length === 0 && !said.hasDeployers)) return [];
+  const volumes = await world.kube('cluster').facts('v1', 'PersistentVolume', {}, pvFactsOf);
+  const bound = new Map(
+    volumes.flatMap((pv) => (pv.phase === 'Bound' && pv.claim ? [[`${pv.claim.namespace}/${pv.claim.name}`, pv]] : [])),
+  );
+  const unused = (await unusedIn(volumes, said, { since, lost }, world)).filter((one) => !seen.has(one.namespace));
+  const isNew = (pv?: PvFacts): boolean => pv !== undefined && isProvisioned(pv) && isMadeAfter(pv.createdAt, since);
+  const emptied = said.hasDeployers ? unused.filter((one) => isNew(bound.get(labelOf(one)))) : [];
+  const waiting = unused.filter((one) => one.isMeant && !bound.has(labelOf(one)));
+  return [...emptiedFindings(emptied), ...waitingFindings(waiting, said.hasDeployers)];
+}
+
+async function unusedIn(
+  volumes: readonly PvFacts[],
+  { dumped }: Pick<FromManifests, 'dumped'>,
+  { since, lost }: { readonly since: string; readonly lost: readonly string[] },
+  world: ReadWorld,
+): Promise<Unused[]> {
+  const disks = (await disksWithoutVolume(volumes, world.cloud)).flatMap((disk): Unused | [] => {
+    const [claim, isMeant] = [claimIn(disk), isOfLost(disk, lost)];
+    const mayBeOurs = isMeant || (disk.clusters.length === 0 && disk.attachments.length === 0);
+    return claim && mayBeOurs && !isMadeAfter(disk.createTime, since) ? { ...claim, where: disk.id, isMeant } : [];
+  });
+  const when = { since, now: targetTime(world) };
+  const released = volumes.flatMap((pv): Unused | [] =>
+    pv.claim && pv.phase === 'Released' && !isMadeAfter(pv.createdAt, since) && isReleasedSince(pv, when)
+      ? { namespace: pv.claim.namespace, name: pv.claim.name, where: pv.name, isMeant: false }
+      : [],
+  );
+  const there = new Set(volumes.flatMap((pv) => [pv.name, diskOf(pv)]));
+  const ofDumps = dumped
+    .filter(({ volume, disk = volume }) => !there.has(volume) && !there.has(disk))
+    .map(({ namespace, name, volume, disk = volume }) => ({ namespace, name, where: disk, isMeant: true }));
+  const all = [...released, ...disks, ...ofDumps].toSorted((a, b) => Number(a.isMeant) - Number(b.isMeant));
+  return [...new Map(all.map((one) => [labelOf(one), one])).values()];
+}
+
+function labelOf({ namespace, name }: Unused): string {
+  return `${namespace}/${name}`;
+}
+
+function emptiedFindings([first, ...more]: readonly Unused[]): Finding[] {
+  if (!first) return [];
+  const others = more.length > 0 ? ` (and ${more.length} more like it)` : '';
+  const text = `Claim ${labelOf(first)} got a new volume after the incident start, and its old ${first.where} is unused${others}. A deployer of the manifests may have started it EMPTY. This run does not recover namespace ${first.namespace}: that needs a run of its own`;
+  return [{ state: 'bad', text, look: `drctl volumes --namespace ${first.namespace}` }];
+}
+
+function waitingFindings(waiting: readonly Unused[], hasDeployers: boolean): Finding[] {
+  const places = [...new Set(waiting.map(({ namespace }) => namespace))].toSorted();
+  const [first] = places;
+  if (first === undefined) return [];
+  const which = `${places.slice(0, NAMED).join(', ')}${places.length > NAMED ? ` and ${places.length - NAMED} more` : ''}`;
+  const text = `NOT recovered by this run: ${counted(waiting.length, 'claim')} of namespace ${which}, with old data that nothing uses`;
+  if (!hasDeployers) return [{ state: 'ok', isWarning: true, text }];
+  const danger = `${text}. A deployer of the manifests may start them EMPTY. If none deploys there, answer "accept"`;
+  return [{ state: 'unseen', text: danger, look: `drctl volumes --namespace ${first}` }];
+}
