@@ -1,23 +1,22 @@
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { digestOf } from '../model/digest.ts';
 import { type Identity, stricterOf, type Target } from '../model/target.ts';
-import { DrctlError, isDrctlError } from '../model/errors.ts';
+import { DrctlError } from '../model/errors.ts';
 import type { Json } from '../model/json.ts';
 import { isJsonObject } from '../model/json.ts';
 import type { RunOpened } from '../model/journal.ts';
 import { Drain } from '../engine/drain.ts';
 import type { RunResult } from '../engine/runs/outcome.ts';
 import { resumeRun } from '../engine/runs/resume.ts';
-import { onlyKeeps } from '../engine/planning/look.ts';
-import { CANNOT_SEE } from '../ports/read-world.ts';
-import { foldRun, hasEnded, type RunState } from '../journal/fold.ts';
+import { foldRun, type RunState } from '../journal/fold.ts';
 import { compareRunbooks, outlineOf, frameDifferences } from '../runbook/compare.ts';
 import { standingAnswers, type Consent } from './consent.ts';
 import { parseText, type LoadedRunbook } from './load-runbook.ts';
 import type { GivenImpact } from './impact.ts';
 import { assertChoicesStay, halfRunCommands, lateEdits, newParameters } from './late-edits.ts';
+import { openResumed } from './resumed-session.ts';
 import { findRun } from './runs.ts';
-import { backupReaders, driveRequestOf, openSession, type Overrides } from './session.ts';
+import { backupReaders, driveRequestOf, type Overrides } from './session.ts';
 import { assertNotCarriedOut } from './taken-back.ts';
 import type { Toolbox } from './toolbox.ts';
 import type { Runbook } from '../model/runbook.ts';
@@ -65,10 +64,7 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
     ...toldOf(toldSince(opened, toldOf(command))),
     ...(command.impactAgo !== undefined && { impactAgo: command.impactAgo }),
   };
-  const session = await openSession(request, tools).catch((error: unknown) => {
-    if (!isDrctlError(error, CANNOT_SEE) || !isToKeep(now.runbook, state, command)) throw error;
-    return openSession({ ...request, isUnchecked: true }, tools);
-  });
+  const session = await openResumed(request, state, command, tools);
   try {
     const drive = await driveRequestOf(
       session,
@@ -104,12 +100,6 @@ export async function resume(command: ResumeCommand, tools: Toolbox): Promise<Ru
   } finally {
     await session.opened.close();
   }
-}
-
-/** Somebody has said yes, and the volumes are not kept yet. The engine does that even while AWS or a hub cannot be reached. A new incident start has to be checked. */
-function isToKeep({ phases }: Runbook, { answers, steps }: RunState, { impactAt, impactAgo }: GivenImpact): boolean {
-  const isLeft = phases.some((phase) => phase.steps.some((step) => onlyKeeps(step) && !hasEnded(steps[step.id])));
-  return isLeft && (impactAt ?? impactAgo) === undefined && answers.some(({ answer }) => answer.value === 'yes');
 }
 
 export function openedOf(run: string, state: RunState): RunOpened {

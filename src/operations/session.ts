@@ -19,7 +19,7 @@ import type { OpenWorld, Toolbox } from './toolbox.ts';
 import { type Told, toldOf, type ToldOfDisks, toldSince } from '../model/told.ts';
 
 /** One runbook on one target, opened: what plan, run and resume share. */
-export interface Session extends Told, Pick<SessionRequest, 'isUnchecked'> {
+export interface Session extends Told {
   readonly runbook: Runbook;
   readonly parameters: JsonObject;
   readonly target: Target;
@@ -31,6 +31,8 @@ export interface Session extends Told, Pick<SessionRequest, 'isUnchecked'> {
   readonly savedEarlier: readonly JsonObject[];
   /** What a person should know of the times in it. */
   readonly warning?: string;
+  /** Who we are, where that is not to be asked again. */
+  readonly caller?: Awaited<ReturnType<OpenWorld['world']['caller']>>;
 }
 
 export interface SessionRequest extends GivenImpact, ToldOfDisks {
@@ -71,7 +73,7 @@ export async function openSession(request: SessionRequest, tools: Toolbox): Prom
     opened,
     baseDir: request.baseDir,
     savedEarlier: saved,
-    ...(request.isUnchecked && { isUnchecked: request.isUnchecked }),
+    ...(request.isUnchecked && { caller: {} }),
     ...toldSince({}, request),
   };
   let impact: ImpactByTarget = {};
@@ -204,7 +206,7 @@ export function assertSteps(names: readonly string[], { runbook, parameters, tar
 export async function driveRequestOf(session: Session, options: DriveOptions, tools: Toolbox): Promise<DriveRequest> {
   assertSteps(Object.keys(options.skip), session);
   const driver = tools.driver();
-  const caller = session.isUnchecked ? {} : await session.opened.world.caller();
+  const caller = session.caller ?? (await session.opened.world.caller());
   return {
     runbook: session.runbook,
     parameters: session.parameters,

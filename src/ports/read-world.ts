@@ -146,7 +146,7 @@ export interface ReadWorld {
   http(request: HttpRequest): Promise<HttpAnswer>;
   /** All files below a directory, or the one file, sorted by path; the bytes a run has pinned where it pinned them. */
   files(path: string): Promise<readonly SourceFile[]>;
-  /** Who answers at each endpoint, read afresh. With `only`, at the cluster and at those endpoints, and without the nodes. */
+  /** Who answers at each endpoint, read afresh. With `only`, at the cluster and at those endpoints, and the nodes only where there is no CA. */
   identity(only?: readonly Endpoint[]): Promise<Identity>;
   /** Who we are: Kubernetes user (SelfSubjectReview) and AWS caller ARN, where they can be known. */
   caller(): Promise<{ readonly kubernetes?: string; readonly aws?: string }>;

@@ -23,6 +23,12 @@ const FOUND: readonly [string, Story][] = [
   ['the right to take the Lease cannot be asked about', story(['reviews of rights fail'])],
   ['the resume leaves another step out', story(['a claim is added'], 'freeze')],
   ['a step is left out, and a right has gone', story(['the right to tag goes'], 'freeze')],
+  ['AWS hangs at the resume', story(['AWS hangs'])],
+  ['the resume cannot learn who it is', story(['the server does not say who we are'])],
+  [
+    'writes of volumes fail, and the login to AWS has ended',
+    { ...story(['writes of volumes fail for a while', 'the login to AWS ends']), yes: 'here' },
+  ],
   ...(['here', 'elsewhere'] as const).flatMap((yes) =>
     (
       [
@@ -35,11 +41,15 @@ const FOUND: readonly [string, Story][] = [
   ),
 ];
 
-it.concurrent.each(FOUND)('%s', async (_, told) => {
-  const outcome = await tell(told);
-  expect(outcome).toEqual({ ...outcome, left: [] });
-  expect(outcome.duties).toBeGreaterThan(2);
-});
+it.concurrent.each(FOUND)(
+  '%s',
+  async (_, told) => {
+    const outcome = await tell(told);
+    expect(outcome).toEqual({ ...outcome, left: [] });
+    expect(outcome.duties).toBeGreaterThan(2);
+  },
+  300_000,
+);
 
 it(
   'holds in random stories',

@@ -28,6 +28,7 @@ export interface Mishap {
 const SCHEDULE: Name = { ...LOCATION, kind: 'Schedule', name: 'hourly' };
 const SHOP: Name = { apiVersion: 'v1', kind: 'Namespace', name: 'shop' };
 const FAR = { server: 'https://far.example:6443', namespace: 'shop' };
+const HANGS = { delayMs: 31_000 };
 const FAILS = { status: { code: 500 } };
 const DENIED = { status: { code: 403, reason: 'Forbidden', message: 'denied by a policy' } };
 
@@ -46,8 +47,7 @@ function refused(verb: string, resource: string, excuses: (duty: Duty) => boolea
 }
 
 function hanging(resource: string, excuses: (duty: Duty) => boolean): Mishap {
-  const action = { delayMs: 31_000 };
-  return { excuses, happen: (_, { faults }) => faults.add({ match: { client: 'drctl/', resource }, action }) };
+  return { excuses, happen: (_, { faults }) => faults.add({ match: { client: 'drctl/', resource }, action: HANGS }) };
 }
 
 const patched = (name: Name, patch: JsonObject): Mishap => ({ happen: (admin) => admin.patch(name, patch) });
@@ -132,6 +132,20 @@ export const MISHAPS = {
     excuses: (duty, { yes }) => (yes === 'here' ? duty.step === 'hold' : !isKeeping(duty)),
     happen: (_, { faults }) =>
       ['sts', 'ec2'].map((resource) => faults.add({ match: { resource }, action: { unauthorized: true } })),
+  },
+  'AWS hangs': {
+    excuses: (duty, { yes }) => (yes === 'here' ? duty.step === 'hold' : !isKeeping(duty)),
+    happen: (_, { faults }) => ['sts', 'ec2'].map((resource) => faults.add({ match: { resource }, action: HANGS })),
+  },
+  'writes of volumes fail for a while': {
+    happen: (_, { faults }) =>
+      faults.add({
+        match: { client: 'drctl/', verb: 'patch', resource: 'persistentvolumes', times: 8 },
+        action: FAILS,
+      }),
+  },
+  'the server does not say who we are': {
+    happen: (_, { faults }) => faults.add({ match: { resource: 'selfsubjectreviews' }, action: FAILS }),
   },
   'the list of nodes fails': {
     excuses: (duty, { yes }) => yes === 'elsewhere' && !isKeeping(duty),

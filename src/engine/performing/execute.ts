@@ -49,6 +49,8 @@ export interface Performed {
   readonly done: readonly Change[];
   /** Not performed because the object has changed meanwhile (guard, conflict, failed test): plan again. */
   readonly moved: readonly string[];
+  /** One of `moved` met a server that failed, and not a changed object. */
+  readonly hasFailed?: boolean;
   /** The first trouble that stopped a chain; the engine's policy decides. */
   readonly trouble?: Error;
   /** Outcome lost, and the probe could not tell. */
@@ -95,7 +97,8 @@ async function performBatch(step: string, items: readonly Item[], ex: Executor):
   const held = await heldBackIn(items, ex).catch(unlessBlind);
   if (held instanceof Error) return { done: [], moved: [], trouble: held, unknown: [] };
   const begun = begunBefore(step, ex.recorder);
-  const sum: Sum = { done: [], moved: [], late: [], trouble: undefined, unknown: [], stopped: false, begun, ...held };
+  const none = { done: [], moved: [], late: [], failed: [], unknown: [] };
+  const sum: Sum = { ...none, trouble: undefined, stopped: false, begun, ...held };
   // the workers share one iterator: a queue of promises would take a kilobyte for each item that waits
   const waiting = items.filter((item) => item.ready > 0).values();
   const work = async (): Promise<void> => {
@@ -106,7 +109,8 @@ async function performBatch(step: string, items: readonly Item[], ex: Executor):
   if (failed) throw failed.reason;
   return {
     done: sum.done,
-    moved: [...sum.moved, ...sum.late],
+    moved: [...sum.moved, ...sum.late, ...sum.failed],
+    ...(sum.failed.length > 0 && { hasFailed: true }),
     unknown: sum.unknown,
     ...(sum.trouble && { trouble: sum.trouble }),
   };
@@ -121,6 +125,7 @@ function unlessBlind(error: unknown): Error {
 interface Sum extends HeldBack {
   readonly done: Change[];
   readonly moved: string[];
+  readonly failed: string[];
   /** These only waited too long behind the others. So the others tell the cause, and come first. */
   readonly late: string[];
   trouble: Error | undefined;
@@ -147,7 +152,8 @@ async function performChain(step: string, item: Item, ex: Executor, sum: Sum): P
     });
     if (outcome.is === 'done') sum.done.push(change);
     else {
-      if (outcome.is === 'moved' || outcome.is === 'late') sum[outcome.is].push(outcome.because);
+      if (outcome.is === 'moved' || outcome.is === 'late' || outcome.is === 'failed')
+        sum[outcome.is].push(outcome.because);
       if (outcome.is === 'trouble') {
         sum.trouble ??= outcome.error;
         sum.stopped ||= !concernsOne(outcome.error, change);
@@ -165,7 +171,7 @@ function concernsOne(error: Error, { risk }: Change): boolean {
 
 type One =
   | { is: 'done' }
-  | { is: 'moved' | 'late'; because: string }
+  | { is: 'moved' | 'late' | 'failed'; because: string }
   | { is: 'trouble'; error: Error }
   | { is: 'unknown'; change: BegunChange };
 
@@ -310,7 +316,7 @@ async function settleProbe(
       ex,
       item,
     );
-    return { is: 'moved', because: `${labelOf(begun.change.object)}: ${why}; read back: nothing was done` };
+    return { is: 'failed', because: `${labelOf(begun.change.object)}: ${why}; read back: nothing was done` };
   }
   await finish(step, { id: begun.id, outcome: 'unknown', because: why }, ex, item);
   // What may be repeated needs nobody's word: it stays counted as unknown, and is planned again if it is still missing.

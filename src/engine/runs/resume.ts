@@ -16,12 +16,13 @@ import type { RunContext } from '../steps/run-context.ts';
 import { besideWhich } from '../cluster/cluster-lease.ts';
 import { unheardStops, unheardText } from './background.ts';
 import { type Compared, sameDefinition } from './definition.ts';
-import { conduct, phaseEndedText, runContextOf, endingNow, type RunRequest } from './drive.ts';
+import { conduct, phaseEndedText, phasesUntil, runContextOf, endingNow, type RunRequest } from './drive.ts';
 import type { Ending, RunResult } from './outcome.ts';
 import { waitForOpenWrites } from '../performing/execute.ts';
 import { baseOf } from '../planning/environment.ts';
 import { stopsWriters } from '../planning/look.ts';
 import { keepHolds } from '../steps/keep-holds.ts';
+import { keepIfSlow } from './keep-first.ts';
 import { onlyProtects } from './lanes.ts';
 import { approvedProtectionIn } from './protect-approved.ts';
 import { hasOnlyProtected, protect } from './protect-first.ts';
@@ -98,7 +99,11 @@ function untilLeft(
 /** Everything that comes before the first step: who answers there, what still stands, what holds, what has regressed. */
 async function prepare(context: RunContext, request: ResumeRequest): Promise<Ending | undefined> {
   await context.approvals.load(approvedPlans(context.recorder.state, request));
-  const identity = await context.identity.verify();
+  const identity = await keepIfSlow(
+    context.identity.verify(),
+    phasesUntil(request.runbook, request.untilPhase),
+    context,
+  );
   await context.lease.validateFree();
   if (!(await knownServers(identity, context)) || !(await sameDefinition(context, request)))
     return endingNow(context, false);

@@ -21,7 +21,7 @@ import { foreseenStep, harmlessOf, hasUnknown, readyIn } from '../planning/fores
 import { watchForAnswers } from './late-answers.ts';
 import { outdatedTasks } from './outdated-tasks.ts';
 import { passGate } from './pass-gate.ts';
-import { actionOf, isProtecting, lookAt, plannedStepOf, stopsWriters, type Look } from '../planning/look.ts';
+import { actionOf, isProtecting, lookAt, onlyKeeps, plannedStepOf, stopsWriters, type Look } from '../planning/look.ts';
 import { sureOfCluster } from './reestablish.ts';
 import { keepHolds } from './keep-holds.ts';
 import { nextText, override } from '../questions/override.ts';
@@ -239,6 +239,9 @@ function approvedProtection(planned: PlannedStep, { instance, context, regressed
   return items;
 }
 
+/** Milliseconds for which a step that keeps volumes tries a failing server again: a webhook restarts within that time. */
+const KEEPS_TRYING = 120_000;
+
 async function perform(
   items: readonly Item[],
   planned: PlannedStep,
@@ -267,7 +270,9 @@ async function perform(
   }
   if (result.trouble) return (await recover(instance, result.trouble, loop.performing, context)) ? 'again' : 'stopped';
   loop.performing.restore();
-  if (result.moved.length > 0) return retryAfterConflict(result.moved, planned, loop);
+  // a question would end the tries, and the person may have turned away after the yes
+  const goesOn = result.hasFailed === true && onlyKeeps(instance.step) && loop.watch.elapsed < KEEPS_TRYING;
+  if (result.moved.length > 0) return retryAfterConflict(result.moved, planned, loop, goesOn);
   return repeated === undefined || result.done.length === 0 ? 'again' : retryAfterConflict([repeated], planned, loop);
 }
 
@@ -296,7 +301,12 @@ async function changedBackText(items: readonly Item[], loop: StepLoop): Promise<
 }
 
 /** The world changed between plan and effect: plan again, a few times; then ask. */
-async function retryAfterConflict(moved: readonly string[], planned: PlannedStep, loop: StepLoop): Promise<Turn> {
+async function retryAfterConflict(
+  moved: readonly string[],
+  planned: PlannedStep,
+  loop: StepLoop,
+  goesOn = false,
+): Promise<Turn> {
   const { instance, context } = loop;
   const conflicts = loop.conflict();
   context.host.tell({
@@ -305,7 +315,7 @@ async function retryAfterConflict(moved: readonly string[], planned: PlannedStep
     step: instance.id,
     data: { because: moved[0] ?? '', attempt: conflicts },
   });
-  if (conflicts < instance.step.retry.attempts) {
+  if (goesOn || conflicts < instance.step.retry.attempts) {
     await context.clock.sleep(Math.max(instance.step.retry.delay, pauseAfter(conflicts)), context.drain.signal);
     return 'again';
   }

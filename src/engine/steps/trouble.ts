@@ -4,6 +4,7 @@ import { isSendError } from '../../ports/door.ts';
 import { type RunContext } from './run-context.ts';
 import { DEFAULT_TIMEOUT } from '../time.ts';
 import type { Instance } from '../planning/environment.ts';
+import { onlyKeeps } from '../planning/look.ts';
 import type { Patience } from '../time.ts';
 
 /**
@@ -56,7 +57,7 @@ async function waitForWorld(
     await context.clock.sleep(Math.max(waitAsked(last), patience.nextPause()), context.drain.signal);
     context.identity.forget();
     try {
-      await context.identity.verify();
+      await (onlyKeeps(instance.step) ? context.identity.verifyOnly(['cluster']) : context.identity.verify());
       return !credentials || (await sameCaller(instance, context));
     } catch (error) {
       if (isDrctlError(error) && error.exit === 'refused') return refuse(instance, error.message, context);

@@ -18,12 +18,17 @@ export async function clusterIdentity(
   withNodes = true,
 ): Promise<ClusterIdentity> {
   const place = await api.connection.place();
-  const [uid, nodeInstances] = await Promise.all([kubeSystemUid(api), withNodes ? nodeInstancesOf(api) : []]);
+  const ca = place.server.startsWith('https:') ? place.ca : undefined;
+  // without a CA of its own, only the nodes are a second pin
+  const [uid, nodeInstances] = await Promise.all([
+    kubeSystemUid(api),
+    withNodes || ca === undefined ? nodeInstancesOf(api) : [],
+  ]);
   const eksArn = eksArnOf(place.execArgs, place.server, account);
   return {
     kubeSystemUid: uid,
     server: place.server,
-    ...(place.ca !== undefined && place.server.startsWith('https:') && { caDigest: caDigestOf(place.ca) }),
+    ...(ca !== undefined && { caDigest: caDigestOf(ca) }),
     ...(eksArn !== undefined && { eksArn }),
     ...(nodeInstances.length > 0 && { nodeInstances }),
   };
