@@ -125,7 +125,7 @@ function partsOf(change: Change): Part[] {
 
 function prunesText({ prunes = [] }: Change): string {
   const more = prunes.length > NAMED ? ` and ${prunes.length - NAMED} more` : '';
-  return prunes.length === 0 ? '' : `, which DELETES ${prunes.slice(0, NAMED).join(', ')}${more}`;
+  return prunes.length === 0 ? '' : `, which may DELETE ${prunes.slice(0, NAMED).join(', ')}${more}`;
 }
 
 /** The objects of Velero and Flux get the same note, and their fields speak for themselves. */

@@ -28,7 +28,7 @@ export interface Change {
   readonly because?: string;
   /** What the cluster does by itself because of it (`consequences/`). Absent: nothing that is known of. */
   readonly consequences?: readonly Consequence[];
-  /** What Argo CD lists for pruning, and deletes because of it. A yes does not count for more than these. */
+  /** What Argo CD lists for pruning, and may delete because of it. A yes does not count for more than these. */
   readonly prunes?: readonly string[];
   /** It only asks a controller to look. So it may be repeated for an approved item without a new question. */
   readonly onlyAsks?: true;

@@ -94,7 +94,7 @@ export const prove: Prover = async (recovered, world) => {
     deployers,
     brought,
     expected,
-    seen(() => otherNamespaceFindings(new Set(looked.map(({ namespace }) => namespace)), recovered, said, world)),
+    seen(() => otherNamespaceFindings({ named, looked }, recovered, said, world)),
     seen(() => endangeredFindings(recovered.endangered ?? [], world)),
   ].map(async (findings) => (await findings).map((one) => withPlace(one, 'cluster', recovered)));
   const all = [...found, ...places.map((place) => seen(() => aheadIn(place, recovered, world))), ...beside];

@@ -120,8 +120,11 @@ export async function meantIn(paths: readonly string[], world: ReadWorld): Promi
   };
 }
 
-/** An app of apps deploys into the namespace of Argo CD, which has no data of an application. */
+/** None on another cluster. An app of apps deploys into the namespace of Argo CD, which has no data of an application. */
 function destinationsBeside(deployer: KubeObject): { namespace: string }[] {
+  const destination = fieldOf(fieldOf(deployer, 'spec', 'template') ?? deployer, 'spec', 'destination');
+  const cluster = textAt(destination, 'server') ?? textAt(destination, 'name') ?? 'in-cluster';
+  if (!/^in-cluster$|kubernetes\.default\.svc|\{\{/.test(cluster) || fieldOf(deployer, 'spec', 'kubeConfig')) return [];
   const home = deployer.kind.startsWith('Application') ? deployer.metadata.namespace : undefined;
   return destinationsOf(deployer).flatMap((namespace) => (namespace === home ? [] : { namespace }));
 }

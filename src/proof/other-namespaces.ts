@@ -1,10 +1,13 @@
+import { claimFactsOf } from '../inventory/claim.ts';
 import { disksWithoutVolume, isOfLost } from '../inventory/free-disks.ts';
 import { isMadeAfter, isReleasedSince } from '../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
 import { isProvisioned } from '../inventory/provisioned.ts';
 import { claimIn } from '../inventory/strays.ts';
+import { unlessNoCloud } from '../inventory/unless-no-cloud.ts';
+import { ec2VolumeIdOf } from '../inventory/volume-handle.ts';
 import { counted } from '../model/counted.ts';
-import type { Finding } from '../model/proof.ts';
+import type { Finding, RecoveredPlace } from '../model/proof.ts';
 import type { Recovered } from '../ports/prover.ts';
 import { type ReadWorld, targetTime } from '../ports/read-world.ts';
 import { diskOf } from './ground.ts';
@@ -23,11 +26,11 @@ interface Unused {
 const NAMED = 3;
 
 /**
- * Old data in namespaces that nothing else looks at. A deployer of the manifests may deploy anywhere, whatever its destination says. So with
+ * Old data outside the `named` places. In those that are `looked` at, other findings judge the claims. A deployer of the manifests may deploy anywhere, whatever its destination says. So with
  * one, a claim that began empty beside its old data is wrong, and old data of the lost cluster is in doubt. Without one, that data is only named.
  */
 export async function otherNamespaceFindings(
-  seen: ReadonlySet<string>,
+  { named, looked }: Readonly<Record<'named' | 'looked', readonly RecoveredPlace[]>>,
   { since, cluster }: Pick<Recovered, 'since' | 'cluster'>,
   said: Pick<FromManifests, 'dumped' | 'hasDeployers'>,
   world: ReadWorld,
@@ -38,11 +41,35 @@ export async function otherNamespaceFindings(
   const bound = new Map(
     volumes.flatMap((pv) => (pv.phase === 'Bound' && pv.claim ? [[`${pv.claim.namespace}/${pv.claim.name}`, pv]] : [])),
   );
-  const unused = (await unusedIn(volumes, said, { since, lost }, world)).filter((one) => !seen.has(one.namespace));
+  const unused = (await unusedIn(volumes, said, { since, lost }, world)).filter((one) => !isIn(named, one));
   const isNew = (pv?: PvFacts): boolean => pv !== undefined && isProvisioned(pv) && isMadeAfter(pv.createdAt, since);
-  const emptied = said.hasDeployers ? unused.filter((one) => isNew(bound.get(labelOf(one)))) : [];
+  const emptied = said.hasDeployers ? unused.filter((one) => !isIn(looked, one) && isNew(bound.get(labelOf(one)))) : [];
   const waiting = unused.filter((one) => one.isMeant && !bound.has(labelOf(one)));
-  return [...emptiedFindings(emptied), ...waitingFindings(waiting, said.hasDeployers)];
+  return [...emptiedFindings(await unfilled(emptied, bound, world)), ...waitingFindings(waiting, said.hasDeployers)];
+}
+
+function isIn(places: readonly RecoveredPlace[], { namespace }: Unused): boolean {
+  return places.some((place) => place.namespace === namespace);
+}
+
+/** Without those whose new volume comes from a snapshot or a backup. `bound` has the volume of each claim. */
+async function unfilled(
+  all: readonly Unused[],
+  bound: ReadonlyMap<string, PvFacts>,
+  world: ReadWorld,
+): Promise<Unused[]> {
+  if (all.length === 0) return [];
+  const idOf = (one: Unused): string | undefined => ec2VolumeIdOf(bound.get(labelOf(one))?.handle);
+  const lists = [...new Set(all.map(({ namespace }) => namespace))].map((namespace) =>
+    world.kube('cluster').facts('v1', 'PersistentVolumeClaim', { namespace }, claimFactsOf),
+  );
+  const claims = (await Promise.all(lists)).flat();
+  const disks = await unlessNoCloud(world.cloud.volumes({ ids: all.flatMap((one) => idOf(one) ?? []) }), []);
+  const filled = new Set<string | undefined>([
+    ...claims.flatMap((one) => ((one.dataSource ?? one.restoredBy) === undefined ? [] : labelOf(one))),
+    ...disks.flatMap(({ id, snapshotId }) => (snapshotId === undefined ? [] : id)),
+  ]);
+  return all.filter((one) => !filled.has(labelOf(one)) && !filled.has(idOf(one)));
 }
 
 async function unusedIn(
@@ -70,7 +97,7 @@ async function unusedIn(
   return [...new Map(all.map((one) => [labelOf(one), one])).values()];
 }
 
-function labelOf({ namespace, name }: Unused): string {
+function labelOf({ namespace, name }: Pick<Unused, 'namespace' | 'name'>): string {
   return `${namespace}/${name}`;
 }
 

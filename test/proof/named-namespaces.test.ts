@@ -15,6 +15,7 @@ const destination = (namespace: string) => ({ destination: { namespace } });
 it.each([
   ['argoproj.io/v1alpha1 Application argocd/money', destination('billing'), true],
   ['argoproj.io/v1alpha1 Application argocd/money', destination('wiki'), false],
+  ['argoproj.io/v1alpha1 Application argocd/money', { destination: { name: 'far', namespace: 'billing' } }, false],
   [
     'argoproj.io/v1alpha1 ApplicationSet argocd/teams',
     { generators: [{ list: { elements: [{ team: 'billing' }] } }], template: { spec: destination('{{ .team }}') } },

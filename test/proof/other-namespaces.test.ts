@@ -31,6 +31,12 @@ it.each<[string, KubeObject[], Still, string[]]>([
     { objects: [EMPTY, { ...DUMP, status: { phase: 'Released' } }] },
     ['bad'],
   ],
+  [
+    'its claim is on a copy of a snapshot',
+    [DEPLOYER],
+    { volumes: [...LOST, disk('vol-new', { snapshotId: 'snap-1' })], objects: [EMPTY] },
+    [],
+  ],
   ['a disk without a cluster tag waits', [DEPLOYER], { volumes: of({}) }, []],
   [
     'a claim began empty beside a disk of staging',

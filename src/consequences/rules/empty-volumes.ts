@@ -185,7 +185,9 @@ function freeVolumes(one: Thing, view: ClusterView): { readonly volume: Thing; r
 /** Claims of members that drctl has put back, and that no set has. They may be those of this resource under its earlier name. */
 function idleMembers({ endpoint, object }: Thing, view: ClusterView): Thing[] {
   return view.ofKind('', 'PersistentVolumeClaim').filter((claim) => {
-    const { name, namespace, annotations = {} } = claim.object.metadata;
+    const { name, namespace, annotations = {}, labels = {} } = claim.object.metadata;
+    // these operators make pods without a set
+    if (Object.keys(labels).some((key) => /^(?:cnpg|strimzi)\.io\//.test(key))) return false;
     const isBeside = namespace === object.metadata.namespace && claim.endpoint === endpoint;
     return isBeside && REBOUND in annotations && /-\d+$/.test(name) && setsWith(claim, view).length === 0;
   });

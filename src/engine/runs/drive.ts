@@ -223,7 +223,7 @@ export function planContextOf(
  */
 export async function conduct(
   context: RunContext,
-  request: DriveRequest & { readonly unheard?: readonly InboxWord[] },
+  request: DriveRequest & { readonly unheard?: readonly InboxWord[]; readonly differences?: readonly string[] },
   prepare: () => Promise<Ending | undefined>,
   protecting: readonly string[] = [],
 ): Promise<RunResult> {
@@ -231,7 +231,7 @@ export async function conduct(
   let ending: Ending;
   try {
     const early = await prepare().catch(async (error: unknown) => {
-      await keepInSpiteOf(error, phasesUntil(context.runbook, request.untilPhase), context);
+      await keepInSpiteOf(error, phasesToKeep(request), context);
       throw error;
     });
     ending = early ?? (await driveLanes(context, request));
@@ -316,6 +316,11 @@ function withServerClock(event: JournalEvent, world: ReadWorld): JournalEvent {
 /** Why a run pauses at its `--until`. A resume looks for it in the journal. */
 export function phaseEndedText(phase: string): string {
   return `phase ${phase} has ended, as asked`;
+}
+
+/** The phases whose volumes may be kept before the first question. None of an edited runbook: nothing of it runs until somebody accepts it (promise 9). */
+export function phasesToKeep(request: DriveRequest & { readonly differences?: readonly string[] }): Runbook['phases'] {
+  return request.differences?.length ? [] : phasesUntil(request.runbook, request.untilPhase);
 }
 
 /** The named phase and all it needs. Throws UnknownPhase. */

@@ -16,7 +16,7 @@ import type { RunContext } from '../steps/run-context.ts';
 import { besideWhich } from '../cluster/cluster-lease.ts';
 import { unheardStops, unheardText } from './background.ts';
 import { type Compared, sameDefinition } from './definition.ts';
-import { conduct, phaseEndedText, phasesUntil, runContextOf, endingNow, type RunRequest } from './drive.ts';
+import { conduct, phaseEndedText, phasesToKeep, runContextOf, endingNow, type RunRequest } from './drive.ts';
 import type { Ending, RunResult } from './outcome.ts';
 import { waitForOpenWrites } from '../performing/execute.ts';
 import { baseOf } from '../planning/environment.ts';
@@ -99,11 +99,7 @@ function untilLeft(
 /** Everything that comes before the first step: who answers there, what still stands, what holds, what has regressed. */
 async function prepare(context: RunContext, request: ResumeRequest): Promise<Ending | undefined> {
   await context.approvals.load(approvedPlans(context.recorder.state, request));
-  const identity = await keepIfSlow(
-    context.identity.verify(),
-    phasesUntil(request.runbook, request.untilPhase),
-    context,
-  );
+  const identity = await keepIfSlow(context.identity.verify(), phasesToKeep(request), context);
   await context.lease.validateFree();
   if (!(await knownServers(identity, context)) || !(await sameDefinition(context, request)))
     return endingNow(context, false);

@@ -118,5 +118,5 @@ it('a yes to an unfreeze does not count once Argo CD lists more for pruning', as
   expect(sameEffect(approved, await changeWith())).toBe(true);
   const later = await changeWith('web', 'queries');
   expect(sameEffect(approved, later)).toBe(false);
-  expect(deedsOf([later])[0]?.text).toMatch(/DELETES .*queries/);
+  expect(deedsOf([later])[0]?.text).toMatch(/may DELETE .*queries/);
 });
