@@ -135,8 +135,8 @@ export function diskOf({ name, handle }: { readonly name: string; readonly handl
   return ec2VolumeIdOf(handle) ?? handle ?? name;
 }
 
-/** Drivers for which a plug-in of Velero makes a disk from its own snapshot (velero.io/docs, "Providers"). A CSI snapshot shows in `dataSource`. */
-const WITH_SNAPSHOTS = /ebs|azure|gce|gke|vsphere|portworx|pxd|alibabacloud|digitalocean|cinder|hpe/i;
+/** Drivers for which a plug-in of Velero makes a disk from its own snapshot. A CSI snapshot shows in `dataSource`. */
+const WITH_SNAPSHOTS = /\bebs\b|azure|gce|gke|vsphere|portworx|pxd|alibabacloud|digitalocean|cinder|hpe/i;
 
 /**
  * The claim names a folder, or a disk of which Velero takes no snapshots, and no backup has put anything into it. Velero makes the PersistentVolume of

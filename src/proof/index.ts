@@ -68,7 +68,7 @@ export const prove: Prover = async (recovered, world) => {
   const said = await meantIn(manifests, world);
   const { meant, databases, destinations, unread } = said;
   const named = withNamed(places, [...meant, ...databases]);
-  // what a deployer makes in another namespace is its own matter, but for claims
+  // in the destination of a deployer, only the claims are judged
   const looked = withNamed(named, destinations);
   const found = looked.map(async (place) => {
     const findings = await seen(async () => {

@@ -62,11 +62,12 @@ export function laterNameFindings(
   const back = claims.flatMap(({ name, labels, volumeName = '' }) => {
     const pv = pvs.get(volumeName);
     const disk = pv && isMadeAfter(pv.createdAt, since) ? disks.get(diskOf(pv)) : undefined;
-    return disk && labels[LEFT_OUT] !== 'true' ? { name, disk, made: Date.parse(disk.createTime) } : [];
+    return disk && labels[LEFT_OUT] !== 'true' ? { name, volumeName, disk, made: Date.parse(disk.createTime) } : [];
   });
   const idle = back.filter(({ name }) => !mounted.has(name) && !said.claimNames.has(name));
-  return back.flatMap(({ name, disk, made }): Finding[] => {
-    if (!said.claimNames.has(name) || dumped.has(disk.id) || `${namespace}/${name}` in choices) return [];
+  return back.flatMap(({ name, volumeName, disk, made }): Finding[] => {
+    const isChosen = [volumeName, disk.id, disk.snapshotId].includes(choices[`${namespace}/${name}`] ?? '');
+    if (!said.claimNames.has(name) || dumped.has(disk.id) || isChosen) return [];
     const later = idle.find((one) => one.made > made + HOUR && mayBeLaterName(name, one.name));
     if (!later) return [];
     const text = `Claim ${namespace}/${name} may have old data: only tags have given it ${disk.id}, and no workload mounts ${later.name}, whose disk is later. If that one has the data, let the workload mount ${later.name}. Otherwise: --choose ${namespace}/${name}=${disk.id}`;

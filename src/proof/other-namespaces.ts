@@ -1,4 +1,5 @@
-import { claimFactsOf } from '../inventory/claim.ts';
+import { type ClaimFacts, claimFactsOf } from '../inventory/claim.ts';
+import { fileRestoresIn, isFilled } from '../inventory/file-restores.ts';
 import { disksWithoutVolume, isOfLost } from '../inventory/free-disks.ts';
 import { isMadeAfter, isReleasedSince } from '../inventory/lately.ts';
 import { type PvFacts, pvFactsOf } from '../inventory/persistent-volume.ts';
@@ -26,8 +27,9 @@ interface Unused {
 const NAMED = 3;
 
 /**
- * Old data outside the `named` places. In those that are `looked` at, other findings judge the claims. A deployer of the manifests may deploy anywhere, whatever its destination says. So with
- * one, a claim that began empty beside its old data is wrong, and old data of the lost cluster is in doubt. Without one, that data is only named.
+ * Finds old data outside the `named` places. Other findings judge the claims of the places that are `looked` at.
+ * A deployer may deploy to any namespace. If the manifests have one, unused data of the lost cluster is in doubt, and a claim that
+ * began empty beside its old data is wrong. Without a deployer, that data is only named.
  */
 export async function otherNamespaceFindings(
   { named, looked }: Readonly<Record<'named' | 'looked', readonly RecoveredPlace[]>>,
@@ -65,8 +67,12 @@ async function unfilled(
   );
   const claims = (await Promise.all(lists)).flat();
   const disks = await unlessNoCloud(world.cloud.volumes({ ids: all.flatMap((one) => idOf(one) ?? []) }), []);
+  // Velero also labels a claim that it has made without its data
+  const files = claims.some(({ restoredBy }) => restoredBy) ? await fileRestoresIn(world.kube('cluster')) : [];
+  const hasData = (claim: ClaimFacts): boolean =>
+    claim.dataSource !== undefined || isFilled(claim, files, bound.get(labelOf(claim))?.createdAt ?? '');
   const filled = new Set<string | undefined>([
-    ...claims.flatMap((one) => ((one.dataSource ?? one.restoredBy) === undefined ? [] : labelOf(one))),
+    ...claims.filter(hasData).map(labelOf),
     ...disks.flatMap(({ id, snapshotId }) => (snapshotId === undefined ? [] : id)),
   ]);
   return all.filter((one) => !filled.has(labelOf(one)) && !filled.has(idOf(one)));

@@ -115,6 +115,7 @@ describe('Velero has made a claim and its PersistentVolume again', () => {
   it.each([
     ['disk.csi.azure.com', '1 restored from a backup'],
     ['iscsi.csi.k8s.io', 'Nobody has seen the disk'],
+    ['local.csi.openebs.io', 'Nobody has seen the disk'],
   ])('on a disk of %s: %s', async (driver, said) => {
     expect(JSON.stringify(await look({ objects: [...restore({}), on(driver)], noCloud: true }))).toContain(said);
   });
@@ -128,6 +129,7 @@ describe('Velero has made a claim and its PersistentVolume again', () => {
 it.each([
   ['data-db-0-new', {}, 1],
   ['data-db-0-new', CHOSEN, 0],
+  ['data-db-0-new', { ...CHOSEN, choices: { 'shop/data-db-0': 'pv-O' } }, 1],
   ['cache', {}, 0],
 ])('a claim came back by its tags, beside a later disk of the unused claim %s, with %j', async (name, more, doubts) => {
   const spec = { template: { spec: { volumes: [{ persistentVolumeClaim: { claimName: 'data-db-0' } }] } } };

@@ -10,6 +10,7 @@ const DEPLOYER = make('kustomize.toolkit.fluxcd.io/v1 Kustomization flux-system/
 const blog = { claim: 'blog/data', uid: 'again' };
 const made = pvObject({ ...blog, name: 'pvc-again', handle: 'vol-new', phase: 'Bound' });
 const EMPTY = { ...made, metadata: { ...made.metadata, creationTimestamp: AFTER } };
+const LABELLED = make('v1 PersistentVolumeClaim blog/data', { labels: { 'velero.io/restore-name': 'by-hand' } });
 const DUMP = pvObject({ ...blog, name: 'pv-old', handle: 'vol-old', phase: 'Bound' });
 const of = (tags: object) => [disk('vol-old', { state: 'available', tags: { ...tagsOf('data'), ...tags } })];
 const LOST = of({ KubernetesCluster: 'old' });
@@ -37,6 +38,7 @@ it.each<[string, KubeObject[], Still, string[]]>([
     { volumes: [...LOST, disk('vol-new', { snapshotId: 'snap-1' })], objects: [EMPTY] },
     [],
   ],
+  ['Velero has made its claim without data', [DEPLOYER], { volumes: LOST, objects: [EMPTY, LABELLED] }, ['bad']],
   ['a disk without a cluster tag waits', [DEPLOYER], { volumes: of({}) }, []],
   [
     'a claim began empty beside a disk of staging',

@@ -225,7 +225,7 @@ async function reviewed(permission: Permission, world: ReadWorld, onTooSlow?: ()
       : await world.kube(permission.endpoint).access(permission.access);
   } catch (error) {
     if (isTooSlow(error)) onTooSlow?.();
-    // who may not ask about a right may still have it
+    // a person may have a right, although the review of it is forbidden
     const isOpen = isUnanswered(error) || isForbidden(error);
     return { allowed: isTooSlow(error), reason: `${NOT_ASKED}${messageOf(error)}`, isUnanswered: isOpen };
   }
