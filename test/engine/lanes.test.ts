@@ -273,6 +273,19 @@ describe('words from other terminals', () => {
     expect(bench.world.boxes.has('a')).toBe(false);
   });
 
+  it('a no that comes just after a yes pauses the run before its next step', async () => {
+    const bench = new Bench(runbookOf({ p: { a: gated, b: {} } }));
+    bench.world.readyAfter = 10_000;
+    const result = await bench.run({
+      script: async ({ id, step }) => {
+        if (step === 'a') await bench.store().send('run-1', word('approve', { question: id, value: 'no' }));
+        return 'yes';
+      },
+    });
+    expect(result).toMatchObject({ exit: 'paused', because: expect.stringContaining('bob said no, just after') });
+    expect(bench.world.boxes.has('b')).toBe(false);
+  });
+
   it('settle what is unknown, by its step', async () => {
     const bench = new Bench(runbookOf({ p: { a: { uses: 'toy/letters', with: { texts: ['one'], probe: false } } } }));
     bench.world.fault = () => 'after';
