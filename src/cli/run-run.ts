@@ -78,23 +78,28 @@ export async function runCommand(name: string, flags: RunFlags): Promise<void> {
       const loaded = loadRunbook(name, tools);
       const scenario = scenarioAt(target, flags);
       const given = { ...scenarioParameters(scenario, loaded.runbook.name), ...givenParameters(flags) };
-      const parameters = () => {
+      const turnedAway = (error: unknown): never => {
+        throw keepsVolumes(loaded.runbook, tools) ? withWayToKeep(error, target, given['namespace'] ?? '') : error;
+      };
+      const checked = <T>(read: () => T): T => {
         try {
-          return parametersFor(loaded.runbook, given, parametersFile(flags));
+          return read();
         } catch (error) {
-          throw keepsVolumes(loaded.runbook, tools) ? withWayToKeep(error, target, given['namespace'] ?? '') : error;
+          return turnedAway(error);
         }
       };
+      const parameters = () => checked(() => parametersFor(loaded.runbook, given, parametersFile(flags)));
       const typed = {
         runbook: loaded.runbook.name,
         target: target.name,
         parameters: (flags.param ?? flags['params-file']) === undefined ? undefined : parameters(),
         ignored: (['incident-start', 'until', 'plan'] as const).flatMap((one) => (flags[one] ? `--${one}` : [])),
       };
-      const begun = flags.alongside === undefined ? await offerResume(typed, tools, chosen) : undefined;
+      const begun =
+        flags.alongside === undefined ? await offerResume(typed, tools, chosen).catch(turnedAway) : undefined;
       if (begun !== undefined) return continueRun(begun, { ...flags, ...AS_IT_WAS }, { tools, target, drain, chosen });
       const values = typed.parameters ?? parameters();
-      const impact = giveImpact(flags['incident-start'], target, tools, scenario?.impactAt);
+      const impact = checked(() => giveImpact(flags['incident-start'], target, tools, scenario?.impactAt));
       chosen.expect(outlineOf(loaded.runbook, impact.impactAt));
       return run(
         {

@@ -38,11 +38,12 @@ export function withWayToProtect(error: unknown, target: Target, namespace: unkn
   return new DrctlError(error.code, error.blame, `${error.message}. No run was begun`, { nextSteps, cause: error });
 }
 
-const TURNED_AWAY: ReadonlySet<string> = new Set(['ClusterBusy', 'ClocksDiffer', 'InvalidParameters', CANNOT_SEE]);
+/** The command would go to another cluster, or the person has stopped the run. */
+const NO_COMMAND: ReadonlySet<string> = new Set(['WrongCluster', 'Interrupted']);
 
-/** A deletion does not wait. So a run that was to keep volumes, and is turned away, gives the command for that. */
+/** A deletion does not wait. So a run that was to keep volumes, and is turned away for any reason, gives the command for that. */
 export function withWayToKeep(error: unknown, target: Target, namespace: string): unknown {
-  if (!isDrctlError(error) || !TURNED_AWAY.has(error.code) || !/^[a-z\d-]+$/.test(namespace)) return error;
+  if (!isDrctlError(error) || NO_COMMAND.has(error.code) || !/^[a-z\d-]+$/.test(namespace)) return error;
   const keep = inPlace(retainAllLine(namespace), 'cluster', contextsOf(target));
   const nextSteps = [
     ...error.nextSteps,

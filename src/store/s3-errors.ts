@@ -1,4 +1,5 @@
 import { DrctlError, messageOf } from '../model/errors.ts';
+import { GO_ON } from './store-errors.ts';
 import { quoted } from '../model/quote.ts';
 import type { S3Address } from './s3-address.ts';
 
@@ -51,7 +52,6 @@ interface Trouble {
   next(words: Words): readonly string[];
 }
 
-const GO_ON = 'then type the same command again. A run that had begun is safe, and also goes on with: drctl resume';
 /** Protection must not wait for a bucket. */
 const WITHOUT_S3 =
   'if no run has begun, nothing is protected yet. To begin one without S3, give it a directory: --state DIR';

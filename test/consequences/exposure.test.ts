@@ -220,3 +220,45 @@ test.each([
   const binding = { ...make('rbac.authorization.k8s.io/v1 ClusterRoleBinding b'), roleRef };
   expect(after([role], applying(binding, true))).toEqual(expected);
 });
+
+describe('a right that is usual in one namespace', () => {
+  const RBAC = 'rbac.authorization.k8s.io/v1';
+  const app = { kind: 'ServiceAccount', namespace: 'shop', name: 'app' };
+  const roleOf = (rule: object, name = 'ClusterRole own') => ({ ...make(`${RBAC} ${name}`), rules: [rule] });
+  const bindingOf = (name: string, kind = 'ClusterRole') => ({
+    ...make(`${RBAC} ${name}`),
+    roleRef: { kind, name: 'own' },
+    subjects: [app],
+  });
+  const secrets = { apiGroups: [''], resources: ['secrets'], verbs: ['list'] };
+
+  test.each([
+    [secrets, 1],
+    [{ apiGroups: ['apps', 'batch'], resources: ['*'], verbs: ['*'] }, 1],
+    [{ apiGroups: ['batch'], resources: ['cronjobs'], verbs: ['patch'] }, 1],
+    [{ apiGroups: [''], resources: ['pods/exec'], verbs: ['create'] }, 1],
+    [{ apiGroups: [''], resources: ['persistentvolumes'], verbs: ['create'] }, 1],
+    [{ apiGroups: ['*'], resources: ['mutatingwebhookconfigurations'], verbs: ['patch'], resourceNames: ['a'] }, 1],
+    [{ ...secrets, resourceNames: ['tls'] }, 0],
+    [{ apiGroups: [''], resources: ['pods', 'nodes', 'endpoints'], verbs: ['get', 'list', 'watch'] }, 0],
+    [{ apiGroups: ['example.com'], resources: ['secrets', 'jobs'], verbs: ['*'] }, 0],
+  ])('%j is open for the whole cluster: %i, whichever object is made last', (rule, count) => {
+    const [role, binding] = [roleOf(rule), bindingOf('ClusterRoleBinding b')];
+    expect(after([role], applying(binding, true))).toHaveLength(count);
+    expect(after([binding], applying(role, true))).toHaveLength(count);
+    expect(after([role], applying(bindingOf('RoleBinding shop/b'), true))).toEqual([]);
+  });
+
+  test('is open in kube-system, also by a Role', () => {
+    const binding = bindingOf('RoleBinding kube-system/b', 'Role');
+    expect(after([roleOf(secrets, 'Role kube-system/own')], applying(binding, true))).toHaveLength(1);
+  });
+
+  test('is open to a new subject of an old binding, and not for a label on that', () => {
+    const binding = bindingOf('ClusterRoleBinding b');
+    const world = [roleOf(secrets), binding];
+    const subjects = [app, { ...app, name: 'default' }];
+    expect(after(world, patching(binding, { subjects }))).toEqual(['ClusterRoleBinding b: exposes']);
+    expect(after(world, patching(binding, { metadata: { labels: { a: 'b' } } }))).toEqual([]);
+  });
+});

@@ -29,3 +29,14 @@ it('a run that another one turns away prints the command that keeps the volumes,
     nextSteps: [expect.stringMatching(/--context eu get pv .*"shop".*Retain/)],
   });
 });
+
+it.each([
+  ['StoreFull', 1],
+  ['StoreUnreachable', 1],
+  ['NotPermitted', 1],
+  ['WrongCluster', 0],
+  ['Interrupted', 0],
+])('a run that %s turns away prints %i such commands', (code, count) => {
+  const target = { name: 'prod', class: 'production', cluster: { kubeconfig: '/k', context: 'eu' } } as const;
+  expect(withWayToKeep(new DrctlError(code, 'target', 'no'), target, 'shop')).toHaveProperty('nextSteps.length', count);
+});

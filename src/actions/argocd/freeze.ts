@@ -41,6 +41,7 @@ import {
   fluxLeft,
   namedElsewhere,
   othersLeft,
+  othersWaiting,
   parentsLeft,
   rivalDoubts,
   setsLeft,
@@ -159,6 +160,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   const doubts = only ? [] : doubtsOf(survey, named ?? (sets && shared) ?? pause?.doubt, situation);
   const asked = doubts.map(({ because }) => because).join('; ');
+  const stopped = applications.filter(({ acts, holders }) => acts || holders?.ours);
   if (doubts.length > 0 && wanted.every(({ key }) => asking.has(key)))
     return {
       effect: 'blocked',
@@ -187,6 +189,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
         setsLeft(survey),
         parentsLeft(survey),
         othersLeft(survey),
+        othersWaiting(stopped, survey),
         ...otherActors(applications, now),
         appliedAgain(applications.map(({ name, annotations }) => ({ name: `Application ${name}`, annotations }))),
       ),
@@ -200,6 +203,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
       deletedElsewhere(survey),
       goneAfterwards(applications),
       operatedAgain(sets && survey.sets ? [survey.sets] : []),
+      othersWaiting(stopped, survey),
       asks,
     ),
     evidence,

@@ -112,6 +112,30 @@ export function othersLeft({ all }: ArgoSurvey): string | undefined {
   return `Sync stays on for ${counted(others.length, 'Application')} of other clusters, as far as their addresses tell: ${labels.slice(0, 3).join(', ')}${more}`;
 }
 
+/**
+ * An app of apps has to be frozen for its children here, and protection does not wait for a question. Its children on other clusters
+ * sync as before, but nobody writes their Application meanwhile. Undefined: `parents` have no such child.
+ */
+export function othersBelow(parents: readonly ApplicationFacts[], { all }: ArgoSurvey): string | undefined {
+  const names = new Set(parents.map(({ name }) => name));
+  const below = all.filter((one) => one.cluster === 'other' && one.parents.some((name) => names.has(name)));
+  const [first, ...more] = new Set(below.flatMap((one) => one.parents.filter((name) => names.has(name))));
+  if (first === undefined) return undefined;
+  const clusters = new Set(below.map(({ to }) => clusterLabelOf(to)));
+  const who =
+    more.length === 0 ? `Application ${first} also writes` : `Application ${first} and ${more.length} more also write`;
+  return `${who} ${counted(below.length, 'Application')} of ${counted(clusters.size, 'other cluster')}`;
+}
+
+/** For a freeze. `stopped` are the Applications whose auto-sync it takes, or has taken. */
+export function othersWaiting(stopped: readonly ApplicationFacts[], survey: ArgoSurvey): string | undefined {
+  const text = othersBelow(stopped, survey);
+  return (
+    text &&
+    `${text}. These keep their sync, but get no new revision, path or values from Git until the unfreeze. Tell their owners`
+  );
+}
+
 /** The disaster may have been that a set lost its entry for this cluster. After a revert it makes the Application again. */
 export function setsLeft({ sets, setNames }: ArgoSurvey): string | undefined {
   if (!sets || (sets.replicas === 0 && !isOffForOthers(sets)) || setNames.length === 0) return undefined;

@@ -4,6 +4,7 @@ import { lastAppliedOf } from '../../inventory/deployed.ts';
 import { fieldOf } from '../../inventory/fields.ts';
 import { isJsonObject, type Json } from '../../model/json.ts';
 import { noteOf } from '../../inventory/freeze-note.ts';
+import { othersBelow } from './shared.ts';
 import type { ApplicationFacts, ArgoSurvey } from './survey.ts';
 import { isOursAlone, lookHint, prunes, type Reason, reasonOf, STATEFUL } from './unfreeze-reasons.ts';
 
@@ -22,6 +23,17 @@ export function startedByParents(released: readonly ApplicationFacts[], all: rea
       syncing.add(child);
     }
   return [...reasons.values()].flat();
+}
+
+/** The parents that this step starts also write Applications of other clusters. */
+export function othersWritten(survey: ArgoSurvey): string | undefined {
+  const text = othersBelow(
+    survey.applications.filter((one) => isOursAlone(one) && isJsonObject(policyOf(one))),
+    survey,
+  );
+  return (
+    text && `${text}. These get what Git has now: commits since the freeze arrive, and edits by hand may be undone`
+  );
 }
 
 /** Its auto-sync after the unfreeze, before any parent writes to it. Null: it is off. */

@@ -24,7 +24,7 @@ import {
   scopeInput,
   surveyArgo,
 } from './survey.ts';
-import { startedByParents, startedBySets } from './unfreeze-children.ts';
+import { othersWritten, startedByParents, startedBySets } from './unfreeze-children.ts';
 import { itemsOf } from './unfreeze-items.ts';
 import {
   childElsewhere,
@@ -253,7 +253,13 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: wanted,
     because: `still off: ${counted(wanted.length, 'object')} of Argo CD${stoppedFor(marks, situation)}`,
-    ...mindOf(seen.mind, childElsewhereText(survey), intoNeighbours(survey, situation), setByOthers(applications)),
+    ...mindOf(
+      seen.mind,
+      childElsewhereText(survey),
+      othersWritten(survey),
+      intoNeighbours(survey, situation),
+      setByOthers(applications),
+    ),
     ...withoutComparison(applications),
     evidence,
   };

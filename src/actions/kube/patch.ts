@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { compile } from '../../expr/compile.ts';
 import { isMissingKey } from '../../expr/expression-error.ts';
-import { fieldOf } from '../../inventory/fields.ts';
+import { fieldOf, textAt } from '../../inventory/fields.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import { isJsonObject, type Json, type JsonObject, merged } from '../../model/json.ts';
 import { labelOf } from '../../model/object-ref.ts';
@@ -125,7 +125,10 @@ function plan(given: Input, { live, written, isSame, refused, shared }: Seen, si
   if ('refusal' in change) return { effect: 'blocked', because: change.refusal, next: ['leave that out of the patch'] };
   if (refused !== undefined)
     return { effect: 'blocked', because: `the API refuses ${label} ${refused}`, next, foreseen: [change.made] };
-  return { effect: 'changes', items: [{ key: label, changes: [change.made], ready: 1, because: `${label} differs` }] };
+  const items = [{ key: label, changes: [change.made], ready: 1, because: `${label} differs` }];
+  // a PersistentVolume or a VolumeSnapshotContent has no namespace, but it belongs to one
+  const reaches = ['claimRef', 'volumeSnapshotRef'].flatMap((ref) => textAt(live, 'spec', ref, 'namespace') ?? []);
+  return { effect: 'changes', items, ...(given.namespace === undefined && reaches.length > 0 && { reaches }) };
 }
 
 /** There is no dry run with `expect`, and a webhook may answer none. */

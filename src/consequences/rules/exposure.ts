@@ -10,6 +10,7 @@ import { BINDINGS, RBAC, reachesAll } from '../bindings.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ConsequenceRule } from '../rule.ts';
 import { nameOf, type Thing } from '../thing.ts';
+import { wideRightOf } from '../wide-rights.ts';
 import { programsOf } from './started.ts';
 
 const ROLE = /^(?:Cluster)?Role$/;
@@ -31,7 +32,7 @@ export const exposure: ConsequenceRule = {
     const before =
       was && !beginsToRun(was, is) && isDeepStrictEqual(programsOf(was), programsOf(is)) ? openingsOf(was) : [];
     const opened = openingsOf(is).filter((one) => !before.includes(one));
-    const rights = was ? moreRights(was, is) : [...boundBefore(is, view), ...givenBy(is, view)];
+    const rights = [...(was ? moreRights(was, is) : boundBefore(is, view)), ...givenBy(was, is, view)];
     return (opened.length === 0 ? rights : opened).map((through) => ({ thing: is, effect: 'exposes', through }));
   },
 };
@@ -65,16 +66,36 @@ function boundBefore({ endpoint, object: role }: Thing, view: ClusterView): stri
   ];
   return BINDINGS.flatMap((kind) => view.ofKind(RBAC, kind))
     .filter((one) => one.endpoint === endpoint && roles.some((each) => binds(one.object, each)))
-    .flatMap((one) => bindingOpenings(one.object).map((text) => `by ${nameOf(one)}, which is there already, ${text}`));
+    .flatMap((one) =>
+      [...bindingOpenings(one.object), ...wideOpenings(one.object, role)]
+        .slice(0, 1)
+        .map((text) => `by ${nameOf(one)}, which is there already, ${text}`),
+    );
 }
 
-/** A role that leads to all rights may have any name. */
-function givenBy({ object: binding }: Thing, view: ClusterView): string[] {
-  if (!reachesAll({ ...binding.metadata, kind: binding.kind })) return [];
-  return view
-    .ofKind(RBAC, 'ClusterRole')
+/** A role that leads to all rights may have any name. A binding gives it to each new subject. */
+function givenBy(was: Thing | undefined, { object: binding }: Thing, view: ClusterView): string[] {
+  const had = listAt(was?.object, 'subjects');
+  const isKnown = (subject: unknown): boolean => had.some((one) => subjectOf(one) === subjectOf(subject));
+  if (!reachesAll({ ...binding.metadata, kind: binding.kind }) || (was && listAt(binding, 'subjects').every(isKnown)))
+    return [];
+  return [...view.ofKind(RBAC, 'ClusterRole'), ...view.ofKind(RBAC, 'Role')]
     .filter(({ object }) => binds(binding, object))
-    .flatMap((role) => roleOpenings(role.object).map((text) => `it gives ${nameOf(role)}, and ${text}`));
+    .flatMap((role) => {
+      const own = roleOpenings(role.object);
+      const texts = own.length > 0 ? own : wideOpenings(binding, role.object);
+      return texts.map((text) => `it gives ${nameOf(role)}, and ${text}`);
+    });
+}
+
+function subjectOf(subject: unknown): string {
+  return ['kind', 'namespace', 'name'].map((field) => textAt(subject, field) ?? '').join('/');
+}
+
+function wideOpenings(binding: KubeObject, role: KubeObject): string[] {
+  const right = reachesAll({ ...binding.metadata, kind: binding.kind }) ? wideRightOf(role) : undefined;
+  const where = binding.kind === 'RoleBinding' ? 'kube-system' : 'the whole cluster';
+  return right === undefined ? [] : [`its subjects ${right}, in ${where}`];
 }
 
 /** Kubernetes adds the rules of a ClusterRole to each one that selects its labels. */

@@ -296,3 +296,16 @@ it('argocd/freeze names the resource of an operator that owns an Application', a
   const planned = await hub.carryOut('freeze', ALL, of('hub', {}, true));
   expect(planned.effect === 'satisfied' && planned.mind).toContain('Application shop belongs to Tenant blue');
 });
+
+it('a parent that also writes Applications of other clusters is stopped at once, and the plan and the end count them', async () => {
+  const hub = new Hub(
+    app('root', { namespace: 'argocd' }),
+    app('east-shop', { server: EAST, parent: 'root' }),
+    ...['shop', 'blog'].map((name) => app(`west-${name}`, { server: WEST, namespace: name, parent: 'root' })),
+  );
+  const mind = expect.stringContaining('Application root also writes 2 Applications of 1 other cluster');
+  expect(await hub.plan('freeze', ALL, of('east'))).toMatchObject({ effect: 'changes', mind });
+  expect(await hub.carryOut('freeze', ALL, of('east'))).toMatchObject({ effect: 'satisfied', mind });
+  expect(hub.acting).toEqual(['west-shop', 'west-blog']);
+  expect(await hub.plan('unfreeze', ALL, of('east'))).toMatchObject({ effect: 'changes', mind });
+});

@@ -46,6 +46,13 @@ describe('kube/patch', () => {
     },
   );
 
+  it('tells to which namespace a volume belongs, so that a target can refuse it', async () => {
+    const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv-1' };
+    const objects = [{ ...volume, metadata: { name: 'pv-1', uid: 'u' }, spec: { claimRef: { namespace: 'blog' } } }];
+    const patch = { metadata: { labels: { a: 'b' } } };
+    expect(await planIn(kubePatch, { ...volume, patch }, { objects })).toMatchObject({ reaches: ['blog'] });
+  });
+
   it('is not satisfied by a status that the API server ignores', async () => {
     const dryRun = () => Promise.resolve({ object: live });
     const planned = await planIn(
