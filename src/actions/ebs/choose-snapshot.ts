@@ -160,7 +160,7 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
       ...several.map((one) => `if the snapshot ${dateOf(one)}${clusterNote(one)} is right: --choose ${of}=${one.id}`),
       ...(disk
         ? [
-            `if the volume is right, made at ${disk.createTime}${otherClaimText(disk, first.claim)}${disk.clusters.map((name) => ` for cluster ${name}`).join(' and')}: --choose ${of}=${disk.id}`,
+            `if the volume is right, made at ${disk.createTime}${otherClaimText(disk, first.claim)}${disk.clusters.map((name) => ` for cluster ${name}`).join(' and')}${attachedText(disk)}: --choose ${of}=${disk.id}`,
           ]
         : []),
     ],
@@ -172,6 +172,11 @@ export function askWhichSnapshot(unclear: readonly Choice[], { cluster }: Situat
       ),
     ],
   };
+}
+
+/** Staging may run on a disk with the same tags. */
+function attachedText({ attachments: [first] }: CloudVolume): string {
+  return first ? `, and ATTACHED to ${first.instance}, which may be of another cluster` : '';
 }
 
 /** Velero gives a copy the tags of its original, also in another namespace. Its snapshots name the PersistentVolume that each was taken of. */

@@ -62,7 +62,16 @@ import {
 } from './restored-by-others.ts';
 import { newerText, rivalsOf } from './rival-snapshots.ts';
 import { snapshotIndex } from './snapshot-index.ts';
-import { archiveText, expiryText, lateText, membersText, olderText, sinceText, unsaidText } from './snapshot-notes.ts';
+import {
+  archiveText,
+  beforeDamageText,
+  expiryText,
+  lateText,
+  membersText,
+  olderText,
+  sinceText,
+  unsaidText,
+} from './snapshot-notes.ts';
 import { askAboutStrangers, blockedByUntagged } from './strangers-data.ts';
 import { type Vanished, vanishedIn, vanishedText } from './vanished-snapshots.ts';
 import { classesIn, guessText, placeFor, WORKLOAD_KINDS, workloadsIn } from './zones.ts';
@@ -340,6 +349,7 @@ function lookThrough(seen: Seen, situation: Situation) {
       (found[0] ?? others[0] ?? matches.find(isMade))?.claim,
       newer.length > 0 || sources.some(({ volumeId }) => disks.has(volumeId)),
     ),
+    ...beforeDamageText(sources, seen.snapshots, situation),
     ...seen.newer,
     ...vanishedText(used, seen.vanished),
     ...archiveText(restored, seen.objects),

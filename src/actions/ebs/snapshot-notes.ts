@@ -20,6 +20,27 @@ export function lateText(used: readonly CloudSnapshot[], { impactAt }: Situation
     : [];
 }
 
+/** The same for the end of a run. `all` are the snapshots of the namespace. */
+export function beforeDamageText(
+  used: readonly CloudSnapshot[],
+  all: readonly OwnedSnapshot[],
+  { impactAt }: Pick<Situation, 'impactAt'>,
+): string[] {
+  const earlier = all
+    .map(({ snapshot }) => snapshot)
+    .filter(
+      ({ state, isCopied, startTime }) => state === 'completed' && !isCopied && !isMadeAfter(startTime, impactAt),
+    );
+  const last = new Map(newestOfEach(earlier).map((one) => [one.volumeId, one.id]));
+  const [first, ...more] = used.filter((one) => isMadeAfter(one.startTime, impactAt) && last.has(one.volumeId));
+  const others = more.length === 0 ? '' : ` (and ${more.length} more like it)`;
+  return first
+    ? [
+        `${first.id} was taken after the incident start. If data was damaged by then, ${last.get(first.volumeId) ?? ''} is the last one from before${others}`,
+      ]
+    : [];
+}
+
 /** A person may choose an older snapshot on purpose, or paste the wrong id. `all` are those of the namespace. */
 export function olderText(used: readonly CloudSnapshot[], all: readonly OwnedSnapshot[]): string[] {
   const usable = all

@@ -32,6 +32,8 @@ export interface Moved {
   readonly claims: ExpectedClaim[];
   /** Where an earlier name leads to no volume, or to a doubt. */
   readonly unclear?: Planned;
+  /** Later data that the choice of a person passes by: sentences without a full stop. */
+  readonly passed?: readonly string[];
 }
 
 /** Chooses for each claim the one volume of its earlier name, unless something else may have its data. A choice of a person wins. */
@@ -63,13 +65,20 @@ export async function withEarlierVolumes(
   const disks = new Map(pvs.map(({ name, handle }) => [name, ec2VolumeIdOf(handle)]));
   const used = new Set(disks.values());
   const doubts: Planned[] = [];
+  const passed: string[] = [];
   const resolved = claims.map((claim) => {
     const from = earlier.get(claim.name);
     if (from === undefined) return claim;
-    const tagged = (traces.get(from) ?? []).filter(({ id, disk }) => id === disk);
+    const ofName = traces.get(from) ?? [];
+    const tagged = ofName.filter(({ id, disk }) => id === disk);
     // a person may choose among the disks of the earlier name
-    if (claim.chosen !== undefined)
-      return tagged.map(({ id }) => id).includes(disks.get(claim.chosen) ?? claim.chosen) ? { ...claim, from } : claim;
+    if (claim.chosen !== undefined) {
+      const chosen = tagged.find(({ id }) => id === (disks.get(claim.chosen ?? '') ?? claim.chosen));
+      const [later] = chosen ? laterThan(chosen, ofName, impactAt) : [];
+      if (later)
+        passed.push(`${traceText(later)} also has the tags of ${from}, and may have later data than ${claim.chosen}`);
+      return chosen ? { ...claim, from } : claim;
+    }
     const own = byClaim.get(labelOf(claim)) ?? [];
     const moved = own.find(({ movedFrom }) => movedFrom === from);
     if (moved && moved.phase !== 'Released') return { ...claim, from, chosen: moved.name };
@@ -91,11 +100,12 @@ export async function withEarlierVolumes(
     const bare = tagged.filter(({ id }) => !used.has(id));
     // an earlier `from:` may have given it to a wrong claim
     const taken = (byOrigin.get(from) ?? []).filter((pv) => !all.includes(pv));
-    doubts.push(askWhich(claim, because, { earlier: [...all, ...taken], own: rest, bare }, impactAt));
+    const copies = lastOfLostDisks(ofName, impactAt);
+    doubts.push(askWhich(claim, because, { earlier: [...all, ...taken], own: rest, bare, copies }, impactAt));
     return claim;
   });
   const [unclear] = doubts;
-  return { claims: resolved, ...(unclear && { unclear }) };
+  return { claims: resolved, ...(unclear && { unclear }), ...(passed.length > 0 && { passed }) };
 }
 
 function labelOf({ namespace, name }: ExpectedClaim): string {
@@ -131,6 +141,29 @@ async function tracesOf(claims: readonly string[], { cloud }: ReadWorld): Promis
   return Map.groupBy((await unlessNoCloud(Promise.all(reads), [])).flat(), ({ of }) => of);
 }
 
+/** The last snapshot of each disk that is gone, the newest first. One from after the incident start may be of an empty disk, and does not count. */
+function lastOfLostDisks(traces: readonly Trace[], impactAt: string | undefined): Trace[] {
+  const there = new Set(traces.map(({ id }) => id));
+  const copies = traces
+    .filter(({ disk, time }) => !there.has(disk) && isOld(time, impactAt))
+    .toSorted((a, b) => b.time.localeCompare(a.time));
+  return [...Map.groupBy(copies, ({ disk }) => disk).values()].flatMap(([newest]) => newest ?? []);
+}
+
+/** Other disks of the same claim and cluster, or their last snapshots, from after this disk was made. The newest first. */
+function laterThan(disk: Trace, traces: readonly Trace[], impactAt: string | undefined): Trace[] {
+  const isNear = ({ clusters }: Trace): boolean =>
+    clusters.length === 0 || disk.clusters.length === 0 || clusters.some((one) => disk.clusters.includes(one));
+  const disks = traces.filter((one) => one.id === one.disk && isOld(one.time, impactAt));
+  return [...disks, ...lastOfLostDisks(traces, impactAt)]
+    .filter((one) => one.time > disk.time && isNear(one))
+    .toSorted((a, b) => b.time.localeCompare(a.time));
+}
+
+function traceText(one: Trace): string {
+  return `${one.id}${clusterNote(one)} of ${one.time.slice(0, 16)}Z`;
+}
+
 /** A name is no choice of a person: whatever else may have the data, under either name, is a doubt (promise 5). */
 function rivalOf(
   pv: PvFacts,
@@ -163,12 +196,14 @@ interface Offers {
   readonly own: readonly PvFacts[];
   /** Disks with the tags of the earlier name, and without a PersistentVolume. */
   readonly bare: readonly Trace[];
+  /** Snapshots of disks of the earlier name that are gone. */
+  readonly copies: readonly Trace[];
 }
 
 function askWhich(
   claim: ExpectedClaim,
   because: string,
-  { earlier, own, bare }: Offers,
+  { earlier, own, bare, copies }: Offers,
   impactAt: string | undefined,
 ): Planned {
   const choose = `--choose ${labelOf(claim)}=`;
@@ -184,6 +219,10 @@ function askWhich(
       ...bare.map(
         ({ id, time, clusters }) =>
           `${id} has the tags of the earlier name (made ${time.slice(0, 16)}Z${isOld(time, impactAt) ? '' : ', NEW, and perhaps empty'}; cluster ${clusters.join(' and ') || 'not known'}). If it is right, ${rebuild}: ${choose}${id}`,
+      ),
+      ...copies.map(
+        (one) =>
+          `${traceText(one)} is a snapshot of the earlier name, whose disk is gone. If it is right, make a disk of it (aws ec2 create-volume), and ${rebuild}: ${choose}VOLUME`,
       ),
       ...(earlier.length + bare.length === 0 ? [`if you find its disk, ${rebuild}: ${choose}VOLUME`] : []),
       ...own.map((pv) => offer(pv, isOld(pv.createdAt, impactAt) ? 'of the new name' : 'NEW, and perhaps empty')),

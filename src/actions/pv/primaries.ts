@@ -125,7 +125,7 @@ function primaryOf(database: Adopted, known: Known): Pick<Adopted, 'primary' | '
  * of date: it lacks a member, or a person had to choose the volume of its primary. In a switchover, a dump names two.
  */
 function dumpedPrimaries(
-  { name, operator, adoption, claims, members }: Adopted,
+  { name, operator, adoption, claims, members, copied, dumped: ofVolumes }: Adopted,
   { all, databases, impactAt }: Known,
 ): { readonly named: string[]; readonly doubted: string[] } {
   const own = all.filter((one) => claims.includes(one.name) && !isMadeAfter(one.madeAt, impactAt));
@@ -142,11 +142,19 @@ function dumpedPrimaries(
     ...own.flatMap((one) => (one.madeAt === undefined ? [] : one.name)),
     ...exported.flatMap((one) => textsAt(one, 'status', 'instanceNames')),
   ];
-  const lacksMember = dumped.length > 0 && members.some((one) => !dumped.includes(one));
+  // a new member gets the next number, so one with a higher number came after the dump
+  const last = Math.max(...[...dumped, ...named].map((one) => numberOf(adoption.memberOf(one))));
+  const lacksMember =
+    (dumped.length > 0 && members.some((one) => !dumped.includes(one))) ||
+    [...copied, ...ofVolumes].some((one) => numberOf(one) > last);
   const isDoubted = own.some((one) => one.chosen !== undefined && named.includes(one.name));
   // a primary without a volume has a question of its own
   const doubted = lacksMember || isDoubted ? members.filter((one) => named.includes(one)) : [];
   return { named: named.filter((one) => !doubted.includes(one)), doubted };
+}
+
+function numberOf(member: string): number {
+  return Number(/\d+$/.exec(member)?.[0] ?? 0);
 }
 
 export const BY_SNAPSHOTS = 'its snapshots';

@@ -103,7 +103,7 @@ export function askPrimary(
 function doubtedLines({ doubted = [] }: Adopted): string[] {
   return doubted.map(
     (member) =>
-      `a dump names ${member} as the primary. That dump may be out of date: it lacks a member that has a volume, or the volume of ${member} had to be chosen`,
+      `a dump names ${member} as the primary. That dump may be out of date: it lacks a member that has a volume or a snapshot, or the volume of ${member} had to be chosen`,
   );
 }
 

@@ -14,7 +14,7 @@ import { onEitherCluster, proofReads } from '../scopes.ts';
 import { ownerScopes } from '../set-owners.ts';
 import type { ExpectedClaim, Problem, UnaskedData } from '../../inventory/candidate.ts';
 import { operatorOf, untriedText } from '../../inventory/operators/index.ts';
-import { emptyMembersText, madeEarlyText } from '../../inventory/operators/members.ts';
+import { emptyMembersText, lostBackupsText, madeEarlyText } from '../../inventory/operators/members.ts';
 import { awaitedIn, runningIn } from './awaited.ts';
 import { isIdle, laterProblems } from './earlier-lives.ts';
 import { isRestored } from '../../inventory/new-volumes.ts';
@@ -70,14 +70,13 @@ import { unplacedText } from './unplaced-pods.ts';
 import { isWhole, leftToOthers, wantedClaims } from './wanted-claims.ts';
 import { withoutClaims } from './without-claims.ts';
 
-interface Seen {
+interface Seen extends Omit<Moved, 'claims'> {
   readonly survey: Survey;
   readonly expected: readonly ExpectedClaim[];
   /** Of `expected` in `survey`. For 10,000 claims they take some 20 MB, so they are made once. */
   readonly matches: readonly Match[];
   readonly earlier: readonly UnaskedData[];
   readonly namespace?: NamespaceFacts;
-  readonly unclear?: Moved['unclear'];
   /** All claims of the step, in order, also when only some were looked at. */
   readonly all: readonly ExpectedClaim[];
   /** The manifests have objects of the namespace: they were not read from a wrong directory. */
@@ -152,7 +151,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const { claims, databases, objects } = await wantedClaims(given, world, situation, (databases, objects) =>
     awaitedIn(given.namespace, { databases, objects }, world, situation),
   );
-  const { claims: all, unclear } = await withEarlierVolumes(
+  const { claims: all, ...moved } = await withEarlierVolumes(
     claims,
     earlierNames(given.namespace, given.from),
     world,
@@ -185,7 +184,7 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     expected,
     matches,
     earlier: only ? [] : await earlierDataOf(given.namespace, { survey: seen, matches }, world, situation),
-    ...(unclear && { unclear }),
+    ...moved,
     isDescribed: objects.some((object) => namespaceOf(object) === given.namespace),
     all,
     databases,
@@ -287,10 +286,13 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
     ? unnamedText(given.namespace, seen, situation, leftToOthers(given, seen.manifests))
     : undefined;
   const emptyIn = (one: KubeObject) => emptyMembersText(one, left, seen.manifests) ?? [];
+  const backups = isWhole(given) ? seen.databases.flatMap((one) => lostBackupsText(one, left) ?? []) : [];
+  const missed = [...(seen.passed ?? []), ...backups];
   const lost = [
     givenUpText(all).lost ?? [],
     changedPrimaries(all.filter(isOnOwnVolume), adopted, situation),
     ages.warnings,
+    missed,
     // kube/apply does not start a PostgreSQL with empty members
     seen.databases.filter((one) => !operatorOf(one)?.turnOf).flatMap(emptyIn),
   ].flat();
@@ -315,6 +317,7 @@ function planClaims(given: Input, seen: Seen, { all, adopted, ages }: Judged, si
   );
   const minds = [
     ...ages.warnings,
+    ...missed,
     ...doubtsAbout(matches, seen.copies, situation),
     primaryText(given.namespace, adopted, seen.running),
     ...seen.databases.flatMap(emptyIn),

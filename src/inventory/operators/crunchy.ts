@@ -20,6 +20,7 @@ export const crunchy: Operator = {
   marksOf,
   // the operator makes such a claim if it is missing, and starts its member first
   allClaimsOf: (cluster) => [...migratedOf(cluster).keys()].filter((claim) => isData(cluster, claim)),
+  backupClaimsOf,
   patroniConfigOf: (name) => `${name}-ha-config`,
   siblingsOf,
   groupsOf,
@@ -143,6 +144,16 @@ function storageOf(cluster: KubeObject, claim: string): Storage | undefined {
     repository: fieldOf(repository, 'volume', 'volumeClaimSpec'),
   }[roleOf(cluster, claim) ?? ''];
   return spec === undefined ? undefined : storageIn(spec);
+}
+
+/** A repository in a bucket has no claim. */
+function backupClaimsOf(cluster: KubeObject): string[] {
+  const [migrated] = [...migratedOf(cluster)].find(([, role]) => role === 'repository') ?? [];
+  return listAt(cluster, 'spec', 'backups', 'pgbackrest', 'repos').flatMap((repository, at) =>
+    fieldOf(repository, 'volume') === undefined
+      ? []
+      : ((at === 0 ? migrated : undefined) ?? `${cluster.metadata.name}-${textAt(repository, 'name') ?? ''}`),
+  );
 }
 
 /** Its backups: `<cluster>-repo1`. */

@@ -42,6 +42,14 @@ export function emptyMembersText(
   return `${database.kind} ${database.metadata.name} has data for ${counts.join(', and ')}. ${then}`;
 }
 
+/** Which volumes with backups are missing, of a database that has others of these claims: a text without a last full stop. */
+export function lostBackupsText(database: KubeObject, claims: readonly string[]): string | undefined {
+  const { backupClaimsOf, marksOf } = operatorOf(database) ?? {};
+  const missing = backupClaimsOf?.(database).filter((one) => !claims.includes(one)) ?? [];
+  if (missing.length === 0 || !claims.some((one) => marksOf?.(database, one))) return undefined;
+  return `drctl has found no volume of claim ${missing.join(' or ')}, which is for backups of ${database.kind} ${database.metadata.name}. Its operator makes an empty one: take a full backup once the database runs`;
+}
+
 /** The claims that the member with this claim needs, perhaps with the claim itself. Empty where it is not of this database. */
 export function siblingsOf(database: KubeObject, claim: string, beside: readonly KubeObject[]): readonly string[] {
   const operator = operatorOf(database);

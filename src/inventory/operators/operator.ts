@@ -26,6 +26,8 @@ export interface Operator {
   readonly marksOf: (database: KubeObject, claim: string) => ClaimMarks | undefined;
   /** The claims of all members whose names its manifest tells. */
   readonly allClaimsOf?: (database: KubeObject) => readonly string[];
+  /** The claims in which its manifest keeps backups. */
+  readonly backupClaimsOf?: (database: KubeObject) => readonly string[];
   /** The other claims that the member with this claim needs. Absent: `adoption` tells them, or there are none. */
   readonly siblingsOf?: (database: KubeObject, claim: string, beside: readonly KubeObject[]) => readonly string[];
   /** Its members by instance set or node pool, with those of `claims` that have their data. Absent: `allClaimsOf` tells, or nothing. */

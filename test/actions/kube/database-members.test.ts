@@ -5,7 +5,7 @@ import { tierOf } from '../../../src/actions/kube/order.ts';
 import { expectedClaimsOf } from '../../../src/actions/pv/expected-claims.ts';
 import { pvRebind } from '../../../src/actions/pv/rebind.ts';
 import { operatorOf } from '../../../src/inventory/operators/index.ts';
-import { emptyMembersText, madeEarlyText } from '../../../src/inventory/operators/members.ts';
+import { emptyMembersText, lostBackupsText, madeEarlyText } from '../../../src/inventory/operators/members.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { KubeObject } from '../../../src/ports/read-world.ts';
 import { ec2VolumeFor, namespaceObject, nodeObject, pvObject } from '../../inventory/objects.ts';
@@ -207,6 +207,18 @@ it('nodes of a pool without a volume are counted', () => {
     emptyMembersText(resource(KAFKA, {}), ['data-db-main-4'], [mainPool({ replicas })]);
   expect(told(3)).toBe('Kafka db has data for 1 of 3 members of pool main. The others start EMPTY');
   expect(told(1)).toBeUndefined();
+});
+
+it('a repository of Crunchy without a volume is named, unless it is in a bucket', () => {
+  const repos = [
+    { name: 'repo1', volume: {} },
+    { name: 'repo2', s3: {} },
+  ];
+  const spec = { instances: [{ name: 'a' }], backups: { pgbackrest: { repos } } };
+  const database = resource('postgres-operator.crunchydata.com/v1 PostgresCluster', spec);
+  expect(lostBackupsText(database, ['db-a-abcd-pgdata'])).toContain('no volume of claim db-repo1, which');
+  expect(lostBackupsText(database, ['db-a-abcd-pgdata', 'db-repo1'])).toBeUndefined();
+  expect(lostBackupsText(database, ['uploads'])).toBeUndefined();
 });
 
 const ofClass = (storageClassName: string) => ({ storageClassName });

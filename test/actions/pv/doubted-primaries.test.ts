@@ -22,7 +22,7 @@ function claims(primary: string, createdAt: string): KubeObject[] {
   });
 }
 
-function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], choices = {}) {
+function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], choices = {}, copied?: string) {
   const bound = live.length > 0 && { phase: 'Bound', uid: 'new-uid' };
   const pvs = MEMBERS.map((name) =>
     pvObject({ name: `pv-${name}`, handle: `vol-${name}`, claim: `shop/${name}`, ...bound }),
@@ -30,6 +30,13 @@ function plan(manifests: readonly KubeObject[], live: readonly KubeObject[], cho
   const still = {
     objects: [namespaceObject(), nodeObject(), ...pvs, ...live],
     volumes: MEMBERS.map((name) => ec2VolumeFor(`vol-${name}`, name)),
+    snapshots: [copied ?? []].flat().map((name) => ({
+      id: 'snap-1',
+      volumeId: 'vol-gone',
+      state: 'completed',
+      startTime: BEFORE,
+      tags: ec2VolumeFor('vol-gone', name).tags,
+    })),
     files: [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items: manifests }) }],
   };
   return planIn(pvRebind, { namespace: 'shop', manifests: '/m' }, still, { impactAt: SINCE, choices });
@@ -81,4 +88,13 @@ it('the question says which primary a dump names, and why it does not count', as
   expect(blockedBecause(await plan([dump], []))).toContain(
     'a dump names db-1 as the primary. That dump may be out of date',
   );
+});
+
+it.each([
+  ['its claims', [cluster(), ...claims('db-1', BEFORE)]],
+  ['the Cluster', [cluster(BEFORE, { currentPrimary: 'db-1', instanceNames: MEMBERS })]],
+])('a dump of %s is out of date if a later member has a snapshot, but not if an earlier one has', async (_, dump) => {
+  expect(blockedBecause(await plan(dump, [], {}, 'db-10'))).toContain('--choose shop/db-10=snap-1');
+  expect((await plan(dump, [], { 'shop/db': 'db-1' }, 'db-10')).effect).toBe('changes');
+  expect((await plan(dump, [], {}, 'db-0')).effect).toBe('changes');
 });

@@ -109,3 +109,25 @@ it('offers each disk of the earlier name with its age and its cluster', async ()
   expect(said).toContain('Z; cluster not known)');
   expect(said).toContain('(made 2026-11-21T00:00Z, NEW, and perhaps empty; cluster staging)');
 });
+
+it.each([
+  ['a later disk that is gone', '2026-11-19T00:00:00Z', {}, true],
+  ['a disk from before the chosen one', '2020-01-01T00:00:00Z', {}, false],
+  ['a disk of another cluster', '2026-11-19T00:00:00Z', { KubernetesCluster: 'staging' }, false],
+])('offers the snapshot of %s; after a choice, it is named as lost: %s %j %s', async (_, startTime, more, isNamed) => {
+  const disk = ec2VolumeFor('vol-0', 'uploads');
+  const own = { ...disk, tags: { ...disk.tags, KubernetesCluster: 'prod' } };
+  const idle = pvObject({ name: 'pv-0', claim: 'shop/uploads', handle: 'vol-0', phaseSince: '2026-10-01T00:00:00Z' });
+  const still = {
+    objects: [nodeObject(), { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'store' } }, idle],
+    volumes: [own],
+    snapshots: [{ id: 'snap-1', volumeId: 'vol-1', state: 'completed', startTime, tags: { ...own.tags, ...more } }],
+  };
+  const input = { namespace: 'store', claims: ['files'], from: { files: 'shop/uploads' } };
+  expect(blockedBecause(await planIn(pvRebind, input, still, IMPACT))).toMatch(
+    /snap-1 .* is a snapshot of the earlier/,
+  );
+  const chosen = await planIn(pvRebind, { ...input, choose: { files: 'pv-0' } }, still, IMPACT);
+  expect(chosen.effect).toBe('changes');
+  expect(/"lost":"snap-1 .*may have later data than pv-0/.test(JSON.stringify(chosen))).toBe(isNamed);
+});
