@@ -46,6 +46,7 @@ import {
   rivalDoubts,
   setsLeft,
   sharedController,
+  syncingMeanwhile,
   syncsMeanwhile,
   whichCluster,
 } from './shared.ts';
@@ -164,7 +165,7 @@ function plan(given: Input, { survey, elsewhere, only, strays, now }: Seen, situ
   if (doubts.length > 0 && wanted.every(({ key }) => asking.has(key)))
     return {
       effect: 'blocked',
-      because: `${asked}${cascadesLeft(applications)}`,
+      because: `${asked}${cascadesLeft(applications) || (sets && shared ? syncingMeanwhile(applications) : '')}`,
       next: [],
       guards: doubts.flatMap(({ guards }) => guards),
       foreseen: wanted.flatMap(({ changes }) => changes),

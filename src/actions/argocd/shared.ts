@@ -31,6 +31,13 @@ export function sharedController({ all, sets }: ArgoSurvey, situation: Situation
   };
 }
 
+/** For a question: the Applications of this cluster that drctl cannot stop before it is answered. Empty where there are none. */
+export function syncingMeanwhile(applications: readonly ApplicationFacts[]): string {
+  const [first, ...more] = applications.filter(({ acts, cluster }) => acts && cluster === 'own');
+  const others = more.length > 0 ? ` and ${more.length} more` : '';
+  return first ? `. Until you answer, Application ${first.name}${others} can still sync to this cluster` : '';
+}
+
 /** A step may name Applications of other clusters, and a name is easily mistaken: `shop-east` for `shop-west`. */
 export function namedElsewhere({ applications, strangers }: ArgoSurvey, situation: Situation): Doubt | undefined {
   const names = new Set(strangers);

@@ -1,6 +1,6 @@
 import { claimFactsOf, type ClaimFacts } from '../../inventory/claim.ts';
 import { operatorOf } from '../../inventory/operators/index.ts';
-import { isLeftOut } from '../../inventory/operators/members.ts';
+import { emptyMembersText, isLeftOut } from '../../inventory/operators/members.ts';
 import type { Operator, Adoption } from '../../inventory/operators/operator.ts';
 import type { ClaimMarks } from '../../inventory/persistent-volume.ts';
 import { commandLine } from '../../model/quote.ts';
@@ -42,8 +42,14 @@ export async function unreadyDatabases(
     });
     const names = own.map(({ live }) => live.name);
     const starting = own.filter(({ live }) => isOfNewMember(database, live.name));
-    const byHand = () =>
-      pools ? operator.pools?.whyNot(object, pools, names, beside) : operator.byHand?.(object, names, beside);
+    const byHand = (): Reason | undefined => {
+      const why = pools
+        ? operator.pools?.whyNot(object, pools, names, beside)
+        : operator.byHand?.(object, names, beside);
+      // whoever types these commands may not have seen the earlier steps
+      const empty = emptyMembersText(object, names, beside);
+      return why && empty ? { ...why, next: [`know first: ${empty}`, ...why.next] } : why;
+    };
     const found =
       notBound({ operator, claims: starting }) ??
       notMarked({ operator, claims: own }) ??

@@ -222,9 +222,12 @@ function askWhich(
       ),
       ...copies.map(
         (one) =>
-          `${traceText(one)} is a snapshot of the earlier name, whose disk is gone. If it is right, make a disk of it (aws ec2 create-volume), and ${rebuild}: ${choose}VOLUME`,
+          `${traceText(one)} is a snapshot of the earlier name, whose disk is gone. If it is right, make a disk of it, in a zone with a node: aws ec2 create-volume --snapshot-id ${one.id} --volume-type gp3 --availability-zone ZONE`,
       ),
-      ...(earlier.length + bare.length === 0 ? [`if you find its disk, ${rebuild}: ${choose}VOLUME`] : []),
+      ...(copies.length > 0 ? [`for that disk, ${rebuild}: ${choose}VOLUME`] : []),
+      ...(earlier.length + bare.length + copies.length === 0
+        ? [`if you find its disk, ${rebuild}: ${choose}VOLUME`]
+        : []),
       ...own.map((pv) => offer(pv, isOld(pv.createdAt, impactAt) ? 'of the new name' : 'NEW, and perhaps empty')),
     ],
   };

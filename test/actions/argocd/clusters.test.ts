@@ -126,6 +126,7 @@ describe('argocd/freeze of one cluster where Argo CD serves several', () => {
     expect(hub.acting).toEqual(['east-made', 'west-made', 'hub-made']);
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 2 });
     expect(planned.because).toContain(`stop ${SETS}, which also makes 2 Applications of 2 other clusters?`);
+    expect(planned.because).toMatch(/Until you answer, Application \S+ can still sync to this cluster/);
     await hub.carryOut('freeze', ALL, of('east', overriding(planned, `shared:${SETS}`)));
     expect(hub.acting).toEqual(['west-made', 'hub-made']);
     expect(hub.find(SETS)['spec']).toEqual({ replicas: 0 });

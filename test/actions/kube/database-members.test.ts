@@ -202,6 +202,11 @@ it.each([
   expect((await unready(resource(KAFKA, {}), claims, {}, beside))?.because).toContain(text);
 });
 
+it('whoever is to make a Kafka by hand hears first which nodes start empty', async () => {
+  const found = await unready(resource(KAFKA, {}), ['data-db-main-0'], {}, [mainPool({ replicas: 3 })]);
+  expect(found?.next[0]).toContain('has data for 1 of 3 members of pool main');
+});
+
 it('nodes of a pool without a volume are counted', () => {
   const told = (replicas: number) =>
     emptyMembersText(resource(KAFKA, {}), ['data-db-main-4'], [mainPool({ replicas })]);
