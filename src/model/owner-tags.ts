@@ -68,3 +68,7 @@ export function isHeldBy(target: string, tags: Readonly<Record<string, string>>)
 export function snapshotsCommand(namespace: string): string {
   return `aws ec2 describe-snapshots --owner-ids self --filters Name=tag:${OWNER_TAGS.namespace},Values=${namespace}`;
 }
+
+/** The tags that name a cluster (fact 46). `ebs.csi.aws.com/cluster` is always "true" and names none. */
+export const NAMED_BY_VALUE = ['KubernetesCluster', 'ebs.csi.aws.com/cluster-name', AUTO_MODE_TAG, CLUSTER_TAG];
+export const NAMED_BY_KEY = 'kubernetes.io/cluster/';

@@ -3,7 +3,7 @@ import { fieldOf, textAt } from '../inventory/fields.ts';
 import { operatorOf } from '../inventory/operators/index.ts';
 import { lostText } from '../journal/fold-step.ts';
 import { HOLD_NOTES } from '../model/hold-mark.ts';
-import { inPlace } from '../model/in-context.ts';
+import { FINAL_COMMANDS, inPlace } from '../model/in-context.ts';
 import { commandLine, quoted } from '../model/quote.ts';
 import { lostChanges, type ChangeState, type RunState, type StepState } from '../journal/fold.ts';
 import { isHole } from '../model/change.ts';
@@ -11,13 +11,14 @@ import type { Outcome } from '../model/journal.ts';
 import type { Json } from '../model/json.ts';
 import { isOver } from '../model/outcome.ts';
 import { labelOf, objectKeyOf } from '../model/object-ref.ts';
+import type { Finding } from '../model/proof.ts';
 import type { Remnant, Switch, Traces } from '../ports/change-kind.ts';
 import { redact } from '../model/redact.ts';
 
 /** What a run leaves behind that somebody must know of, and may want to take back. */
 export interface Leftover {
   /** `kept`: a setting that keeps data safe, and is to stay. */
-  readonly kind: 'switch' | 'kept' | Remnant['kind'] | 'exception' | 'unknown' | 'unverified';
+  readonly kind: 'switch' | 'kept' | Remnant['kind'] | 'exception' | 'unknown' | 'unverified' | 'warning';
   /** An object, or a step. */
   readonly object: string;
   readonly what: string;
@@ -58,6 +59,7 @@ export function leftoversOf(
     ),
   );
   const found = [
+    ...(state.proof?.findings ?? []).flatMap(warningOf),
     ...switchedOf(performed, state.opened),
     ...performed
       .flatMap((one, index) =>
@@ -75,6 +77,14 @@ export function leftoversOf(
       return { kind: 'exception', object: `step ${one.step}`, what, step: one.step };
     }),
   ];
+}
+
+/** The last screen scrolls away, and people hand over this list. */
+function warningOf({ isWarning, text }: Finding): Leftover[] {
+  const [command] = text.match(FINAL_COMMANDS) ?? [];
+  if (!isWarning || command === undefined) return [];
+  const what = text.replace(command, '');
+  return [{ kind: 'warning', object: 'The last look', what, step: 'proof', takeBack: command.replace(/^: /, '') }];
 }
 
 /** The sandbox of a drill is deleted with all of it: the command would change whatever cluster kubectl speaks with. */

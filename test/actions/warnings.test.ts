@@ -22,6 +22,14 @@ describe('a claim of which nothing is found', () => {
     const planned = await planIn(pvRebind, { namespace: 'shop', claims: ['files'] }, { objects, ...still });
     expect(JSON.stringify(planned).includes('no volume, disk or snapshot of claim shop/files')).toBe(warns);
   });
+
+  it('but for a snapshot of another cluster, as after a slip in --lost-cluster', async () => {
+    const snapshots = [{ ...snapshot, tags: { ...tags, KubernetesCluster: 'prod-eu' } }];
+    const cluster = { uid: 'u', servers: [], hasArgocd: false, lost: ['prod'] };
+    const still = { objects: [namespaceObject(), nodeObject()], snapshots };
+    const { mind } = await planIn(pvRebind, { namespace: 'shop', claims: ['files'] }, still, { cluster });
+    expect(mind).toContain('but for a snapshot of another cluster (tagged for cluster prod-eu)');
+  });
 });
 
 describe('the namespace of the run is gone', () => {

@@ -126,6 +126,13 @@ describe('the live view', () => {
     expect(frame).toContain('4 of 10 members, 0.2/s, 30s left, until 03:01:30Z (1m 20s)');
   });
 
+  it('keeps the name of what it waits for at 80 columns', () => {
+    const because = 'StatefulSet forge/gitea-postgresql is not there yet';
+    const progress = { value: 0, total: 1, unit: 'as expected' };
+    const told = changing().tell('step.waiting', { because, elapsed: 0, limit: 900_000, progress }, 'retain');
+    expect(told.frame({ width: 79 })).toMatch(/gitea-postgresql is not there yet\n +0 of 1 as expected, until/);
+  });
+
   it('shows checks while they are polled, and takes them away with their end', () => {
     const told = changing().tell(
       'check.waiting',
@@ -152,7 +159,7 @@ describe('the live view', () => {
       .tell('step.began', { title: 'a', uses: '' }, 'ready[ledger]')
       .tell('step.began', { title: 'b', uses: '' }, 'ready[search]');
     expect(told.frame()).toMatch(/\* a .*\n +\* b /);
-    expect(told.frame()).toContain('of 6 steps done');
+    expect(told.frame()).toContain('of 5 steps done');
   });
 
   it('works without any outline, from the notices alone', () => {

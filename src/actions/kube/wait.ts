@@ -132,7 +132,30 @@ function similarText(wanted: Target, { manifests = [] }: Seen): string {
   return similar === undefined ? '' : `. A manifest has a similar name: ${similar}`;
 }
 
+/** A parameter such as `{ledger: shop}` is easily written the other way round. No operator will make such an object. */
+function blockedBySwap({ found, manifests = [] }: Seen): Planned | undefined {
+  const isSwapped = ({ kind, name, namespace }: Target): boolean =>
+    name !== namespace &&
+    manifests.some(
+      ({ kind: its, metadata }) => its === kind && metadata.name === namespace && metadata.namespace === name,
+    );
+  const wrong = found.find(
+    ({ target: one, objects }) =>
+      objects.length === 0 && one.name !== undefined && isSwapped(one) && !namesFor(one, manifests).includes(one.name),
+  )?.target;
+  return (
+    wrong && {
+      effect: 'blocked',
+      because: `this step would wait for ${wrong.kind} ${wrong.name ?? ''} in namespace ${wrong.namespace ?? ''}, but the manifests have ${wrong.namespace ?? ''} in namespace ${wrong.name ?? ''}`,
+      next: ['swap the name and the namespace, in the runbook or in its parameter'],
+      lasting: true,
+    }
+  );
+}
+
 function plan(given: Input, seen: Seen): Planned {
+  const swapped = blockedBySwap(seen);
+  if (swapped) return swapped;
   const judge = judgeOf(given);
   const items: Item[] = [];
   let total = 0;

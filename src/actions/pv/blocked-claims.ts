@@ -1,3 +1,4 @@
+import { clusterNote } from '../../inventory/cluster-note.ts';
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
 import type { Problem, ProblemCode } from '../../inventory/candidate.ts';
 import type { Match } from '../../inventory/match.ts';
@@ -100,7 +101,7 @@ function nextLines(first: readonly string[], ofClaims: readonly (readonly string
 }
 
 /** The plan warns of these. Earlier steps make volumes of disks and snapshots, so only a backup of files can still bring such a claim. */
-function goneText(contested: readonly Match[], left: readonly Noted[]): string | undefined {
+function goneText(contested: readonly Match[], left: readonly Noted[], theirs: readonly Noted[]): string | undefined {
   const { namespace, dumps } = contested[0]?.claim ?? {};
   const dumped = [...(dumps?.values() ?? [])].flatMap(({ claim }) => (claim?.namespace === namespace ? claim : []));
   const copied = new Set([...left.map(claimIn), ...dumped].map((claim) => claim?.name));
@@ -109,19 +110,22 @@ function goneText(contested: readonly Match[], left: readonly Noted[]): string |
     .filter(({ claim }) => !copied.has(claim.name) && claim.chosen === undefined && claim.dumpedOn === undefined);
   if (!first) return undefined;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `drctl has found no volume, disk or snapshot of claim ${first.claim.namespace}/${first.claim.name}${more}. The run may stop there, until you name a volume or give that data up`;
+  const other = theirs.find((one) => claimIn(one)?.name === first.claim.name);
+  const apart = other ? `, but for a snapshot of another cluster${clusterNote(other)}` : '';
+  return `drctl has found no volume, disk or snapshot of claim ${first.claim.namespace}/${first.claim.name}${more}${apart}. The run may stop there, until you name a volume or give that data up`;
 }
 
 interface Seen {
   readonly survey: Survey;
   readonly copies: readonly CloudSnapshot[];
+  readonly copiesElsewhere: readonly CloudSnapshot[];
   readonly databases: readonly KubeObject[];
 }
 
 /** `volumes` and `snapshots` are all of the namespace. */
 export function blocked(
   found: readonly Match[],
-  { survey: { volumes, cloud }, copies: snapshots, databases }: Seen,
+  { survey: { volumes, cloud }, copies: snapshots, copiesElsewhere, databases }: Seen,
   situation: Situation,
   all: readonly Match[],
 ): Planned {
@@ -157,7 +161,7 @@ export function blocked(
     ...(contested.some((match) => match.problems.some(({ code }) => LASTING.has(code))) && { lasting: true }),
     ...mindOf(
       onNewVolumesText(all),
-      goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? []), ...(cloud?.noted ?? [])]),
+      goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? []), ...(cloud?.noted ?? [])], copiesElsewhere),
       stubborn && `The claims may not come back without your help: ${stubborn.text}`,
       late && `${late}. If the incident began before that, give an earlier --incident-start`,
     ),

@@ -88,7 +88,12 @@ export function blockedByMachine(held: readonly HeldDisk[], off: readonly string
       : `${id} is in use by ${instance}, which is no node of this cluster${more}: it may belong to a cluster that is well`,
     next: [
       `see whose machine it is: aws ec2 describe-instances --instance-ids ${instance}`,
-      `if that machine is of the lost cluster${isOff ? '' : ', stop it first: it may write to the disk. If it is hibernated, start it and then stop it. After that'}: ${detach}`,
+      ...(isOff
+        ? []
+        : [
+            `only if that machine is of the lost cluster, stop it, because it may write to the disk. If it is hibernated, start it first: aws ec2 stop-instances --instance-ids ${instance}`,
+          ]),
+      `${isOff ? 'if that machine is of the lost cluster' : 'once it has stopped'}: ${detach}`,
     ],
     ...(mayEnd ? { needsNoWarning: true } : { lasting: true }),
   };

@@ -109,7 +109,7 @@ function othersText(options: readonly Option[], { cloud }: Survey, { cluster }: 
   const unused = `disk ${disk.id} of claim ${claimIn(disk)?.name ?? ''} is not used${moreText(more)}: its tags name cluster ${disk.clusters.join(' and ')}`;
   return isOlder
     ? `The older ${unused}. If your cluster had taken it over, as in an earlier recovery, THAT one has the data. Only then, run with ${lostFlags(cluster.lost, disk)}`
-    : `The newer ${unused}. If that is the cluster that was lost, THAT one has the data. Only then, run with ${lostFlags([], disk)}`;
+    : `The newer ${unused}. That is no loss, unless you have named the wrong cluster as lost. Only then, run with ${lostFlags([], disk)}`;
 }
 
 function moreText(more: readonly unknown[]): string {

@@ -2,7 +2,7 @@ import { counted } from '../../model/counted.ts';
 import { choicesIn } from '../../inventory/choices.ts';
 import { type Origins, originsOf } from '../../inventory/data-age.ts';
 import { evidenceOf, rowsOf } from '../../inventory/inventory.ts';
-import { snapshotsOfNamespace } from '../../inventory/disks.ts';
+import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { matchVolumes, type Match } from '../../inventory/match.ts';
 import { survey, type Survey } from '../../inventory/survey.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
@@ -94,6 +94,8 @@ interface Seen extends Omit<Moved, 'claims'> {
   readonly snapshots: readonly CloudSnapshot[];
   /** Of volumes of the namespace's claims, where one of these was in no use before the disaster. */
   readonly copies: readonly CloudSnapshot[];
+  /** The same of other clusters. */
+  readonly copiesElsewhere: readonly CloudSnapshot[];
   /** Absent where only some claims were looked at. */
   readonly origins?: Origins;
   /** As `usesOfDisks` gives it. Empty where only some claims were looked at. */
@@ -178,6 +180,14 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
   const ids = swapped.flatMap(({ own, newer }) => [own, newer].flatMap((one) => one?.cloud?.id ?? []));
   const mounted = mountsAmong(only ? [] : matches, situation).map(({ disk }) => disk);
   const around = { ...given, manifests: objects, pvs: seen.volumes };
+  const needsCopies =
+    all.length === 0 ||
+    isAdopted ||
+    (!only && matches.some(({ own, claim }) => own?.cloud && (claim.chosen ?? isRestored(own.cloud, situation)))) ||
+    matches.some((match) => isIdle(match, situation) || match.candidates.length === 0 || hasLostDisk(match));
+  const copies = needsCopies
+    ? await snapshotsOfAnyCluster(given.namespace, seen.volumes, world, situation, objects)
+    : [];
   return {
     survey: seen,
     uses: await usesOfDisks(mounted, around, world.kube(endpoint), world.cloud),
@@ -193,15 +203,8 @@ async function observe(given: Input, world: ReadWorld, situation: Situation, onl
     running: isAdopted ? await runningIn(given.namespace, world.kube(endpoint)) : [],
     workloads: { ...workloads, refused },
     snapshots: ids.length === 0 ? [] : await world.cloud.snapshots({ from: ids }),
-    copies:
-      all.length === 0 ||
-      isAdopted ||
-      (!only && matches.some(({ own, claim }) => own?.cloud && (claim.chosen ?? isRestored(own.cloud, situation)))) ||
-      matches.some((match) => isIdle(match, situation) || match.candidates.length === 0 || hasLostDisk(match))
-        ? (await snapshotsOfNamespace(given.namespace, seen.volumes, world, situation, objects)).map(
-            ({ snapshot }) => snapshot,
-          )
-        : [],
+    copies: copies.flatMap(({ owner, snapshot }) => (owner.is === 'other' ? [] : snapshot)),
+    copiesElsewhere: copies.flatMap(({ owner, snapshot }) => (owner.is === 'other' ? snapshot : [])),
     ...(!only && { origins: await originsOf(used, world.cloud, situation.impactAt) }),
     ...(!only && { writers: await earlierUsers(given.namespace, matches, world.kube(endpoint)) }),
     ...(namespace && { namespace: namespaceFactsOf(namespace) }),

@@ -76,9 +76,11 @@ function wholeSeconds(ms: number): number {
   return Math.max(1_000, Math.floor(ms / 1_000) * 1_000);
 }
 
+/** As on all other screens, a step that runs once for each of a list counts once. */
 function countOf(run: LiveRun): string {
-  const steps = run.phases.flatMap((phase) => phase.steps);
-  const done = steps.filter(({ state }) => state === 'ended').length;
+  const all = run.phases.flatMap((phase) => phase.steps);
+  const steps = [...Map.groupBy(all, ({ id }) => id.split('[')[0]).values()];
+  const done = steps.filter((keys) => keys.every(({ state }) => state === 'ended')).length;
   return steps.length === 0 ? '' : `${done} of ${counted(steps.length, 'step')} done`;
 }
 
@@ -125,15 +127,17 @@ function headOf(step: LiveStep, { width, now, spinner }: FrameLook): string {
   return twoEnds(`${spinner} ${step.title}`, `${count}${took}`, width - INDENT.length);
 }
 
-/** What is wrong, what it waits for and until when, what it checks, what it does now: each at most a line. */
+/** What is wrong, what it waits for and until when, what it checks, what it does now. */
 function detailLines(step: LiveStep, look: FrameLook): string[] {
   const line = (text: string): string => fitted(`  ${text}`, look.width - INDENT.length);
   return [
     ...(step.trouble === undefined ? [] : [line(`TROUBLE: ${step.trouble}`)]),
     ...silenceOf(step, look.now).map(line),
     ...(step.doing === '' ? [] : [line(step.doing)]),
-    ...(step.wait ? [waitLine('waits', step.wait.because, step.wait, look)] : []),
-    ...[...step.checks].slice(0, 3).map(([check, wait]) => waitLine('checks', `${check}: ${wait.because}`, wait, look)),
+    ...(step.wait ? waitLines('waits', step.wait.because, step.wait, look) : []),
+    ...[...step.checks]
+      .slice(0, 3)
+      .flatMap(([check, wait]) => waitLines('checks', `${check}: ${wait.because}`, wait, look)),
     ...(step.checks.size > 3 ? [line(`and ${step.checks.size - 3} more checks`)] : []),
   ];
 }
@@ -149,9 +153,13 @@ function silenceOf({ heardAt, wait, trouble }: LiveStep, now: number): string[] 
   return [`NO NEWS for ${formatDuration(wholeSeconds(quiet))}. If this step is not slow, check your network`];
 }
 
-function waitLine(lead: string, text: string, wait: Wait, { width, now }: FrameLook): string {
+/** Two lines where one would cut the text: it names what is missing. */
+function waitLines(lead: string, text: string, wait: Wait, { width, now }: FrameLook): string[] {
   const progress = wait.progress ? `${progressText(wait.progress)}, ` : '';
-  if (wait.until === undefined) return twoEnds(`  ${lead}: ${text}`, progress, width - INDENT.length);
-  const left = formatDuration(wholeSeconds(Math.max(0, wait.until - now)));
-  return twoEnds(`  ${lead}: ${text}`, `${progress}until ${clockText(wait.until)} (${left})`, width - INDENT.length);
+  const left = formatDuration(wholeSeconds(Math.max(0, (wait.until ?? 0) - now)));
+  const end = wait.until === undefined ? progress : `${progress}until ${clockText(wait.until)} (${left})`;
+  const [start, room] = [`  ${lead}: ${text}`, width - INDENT.length];
+  return end === '' || start.length + end.length + 2 <= room
+    ? [twoEnds(start, end, room)]
+    : [fitted(start, room), twoEnds('', end, room)];
 }

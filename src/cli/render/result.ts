@@ -154,11 +154,13 @@ const SORTS: Readonly<Partial<Record<Leftover['kind'], string>>> = {
   volume: 'volume',
   disk: 'disk',
   unverified: 'unchecked step',
+  warning: 'warning',
 };
 
 /** Numbers, and where the list is; only what nobody knows is told here whole, since nothing goes on before it. */
 function leftLines(state: RunState, width: number): string[] {
-  const left = leftoversOf(state).filter(({ kind }) => kind !== 'exception');
+  // a run that goes on puts claims on the disks that it has made ready
+  const left = leftoversOf(state).filter(({ kind }) => kind !== 'exception' && (kind !== 'disk' || isOver(state)));
   const sorts = Map.groupBy(left, ({ kind }) => SORTS[kind]);
   const counts = [...sorts].flatMap(([what, all]) => (what === undefined ? [] : [counted(all.length, what)]));
   const [label, when, then] = whatIsLeft(state);
@@ -174,7 +176,7 @@ function leftLines(state: RunState, width: number): string[] {
 
 /** The sandbox of a drill is deleted: nobody has to clean up, and no command would find it. */
 function whatIsLeft(state: RunState): [label: string, when: string, then: string] {
-  const hasDisks = leftoversOf(state).some(({ kind }) => kind === 'disk');
+  const hasDisks = isOver(state) && leftoversOf(state).some(({ kind }) => kind === 'disk');
   const then = hasDisks ? ' The whole report lists them.' : ' The whole report has a command for each.';
   if (!isOver(state)) return ['CLEAN UP', 'Later', then];
   if (state.opened?.drill !== undefined) return ['CLEAN UP', 'Nothing here. After a real run', ''];

@@ -1,4 +1,4 @@
-import { AUTO_MODE_TAG, CLUSTER_TAG, MOVED_TAGS, OWNER_TAGS } from '../../model/owner-tags.ts';
+import { MOVED_TAGS, NAMED_BY_KEY, NAMED_BY_VALUE, OWNER_TAGS } from '../../model/owner-tags.ts';
 import type { CloudFilter, Noted } from '../../ports/disks.ts';
 
 /**
@@ -34,10 +34,6 @@ function nameIn(text: string | undefined): string | undefined {
 
 /** The CSI driver always writes the name of the PersistentVolume here, and the claim only where it was told to (fact 45). */
 export const MADE_AS = 'CSIVolumeName';
-
-/** The tags that name a cluster (fact 46). `ebs.csi.aws.com/cluster` is always "true" and names none. */
-const NAMED_BY_VALUE = ['KubernetesCluster', 'ebs.csi.aws.com/cluster-name', AUTO_MODE_TAG, CLUSTER_TAG];
-const NAMED_BY_KEY = 'kubernetes.io/cluster/';
 
 function clustersIn(tags: Noted['tags']): string[] {
   const byKey = Object.keys(tags).flatMap((key) =>

@@ -136,6 +136,17 @@ it.each([
   expect(planned.mind).toBe(warning && `The run will wait for ${warning}`);
 });
 
+it('does not wait for a set whose name and namespace are swapped', async () => {
+  const set = { apiVersion: 'apps/v1', kind: 'StatefulSet' };
+  const text = JSON.stringify({ ...set, metadata: { name: 'cache', namespace: 'shop' } });
+  const input = { objects: [{ ...set, namespace: 'cache', name: 'shop' }], condition: 'Ready', manifests: 'm' };
+  expect(await planIn(kubeWait, input, { files: [{ path: '/runbooks/m/a.yaml', text }] })).toMatchObject({
+    effect: 'blocked',
+    lasting: true,
+    because: expect.stringContaining('the manifests have cache in namespace shop'),
+  });
+});
+
 it('waits also where the manifests cannot be read', async () => {
   const planned = await planIn(kubeWait, { objects: [claim], condition: 'Ready', manifests: 'gone' }, {});
   expect([planned.effect, planned.mind]).toEqual(['changes', undefined]);
