@@ -1,5 +1,5 @@
 import { isUnfinished } from './disks.ts';
-import { isMadeAfter, LATELY } from './lately.ts';
+import { isReleasedSince, isMadeAfter, LATELY } from './lately.ts';
 import { isMadeByStep } from './made-by-step.ts';
 import type { InventoryRow } from './inventory.ts';
 import type { PvFacts } from './persistent-volume.ts';
@@ -91,7 +91,14 @@ export function verdictsOf(
     const rival = when.rivals?.get(volume);
     if (rival !== undefined) return { state: 'in doubt', because: rival };
     const since = idle.get(row.pv);
-    if (since !== undefined) return { state: 'in doubt', because: `without a claim since ${since.slice(0, 10)}` };
+    if (since !== undefined && !isReleasedSince({ phaseSince: since }, { since: when.impactAt ?? '', now: when.now }))
+      return { state: 'in doubt', because: `without a claim since ${since.slice(0, 16).replace('T', ' ')}Z` };
+    // people give the time at which they noticed
+    if (since !== undefined && disk.snapshotId === undefined)
+      return {
+        state: 'has the data',
+        because: `lost its claim at ${since.slice(11, 16)}Z, just before the incident start`,
+      };
     // a snapshot may be of an empty disk, unless a step has judged it
     if (when.impactAt === undefined && Date.parse(made) > when.now - LATELY && !isMadeByStep(disk))
       return { state: 'in doubt', because: 'young; when did it begin? (--incident-start)' };

@@ -1,3 +1,4 @@
+import { askedSyncOf } from '../actions/argocd/comparison.ts';
 import { FROZEN, movedTo } from '../inventory/freeze-note.ts';
 import { isInCluster, isKnownAs, statedDestinationOf } from '../inventory/argocd-destination.ts';
 import { isActing, stopLine } from '../inventory/acting.ts';
@@ -8,6 +9,7 @@ import { type Pausable, pausableIn, pauseFields, valueBefore } from '../inventor
 import { isDrctlError, messageOf } from '../model/errors.ts';
 import {
   clusterOfHoldKey,
+  firstStopOf,
   HOLD_NOTES,
   type HoldMark,
   holdMarkOf,
@@ -35,6 +37,8 @@ export interface StandingHold extends HoldMark {
   readonly acts?: true;
   /** Of an Application that acts: the cluster to which somebody has pointed it since. */
   readonly movedTo?: string;
+  /** Of an Application: the last sync that somebody has asked for since it was stopped. */
+  readonly askedSync?: { readonly by: string; readonly at: string };
   /** What stops it again then, where it is a deployer. */
   readonly stop?: string;
   /** What lets it go, where it is the target's own. */
@@ -196,6 +200,7 @@ function holdsOn(object: KubeObject, { note }: Place, target: Target): Found['ho
   const moved = acts && !isHere ? movedTo(annotations[FROZEN], to) : undefined;
   // to stop it would stop another cluster
   const stop = acts && moved === undefined ? stopLine(object) : undefined;
+  const { askedSync } = askedSyncOf(object);
   return Object.entries(known).map(([key, mark]) => {
     const own =
       (cluster !== undefined && isHoldKeyOf(key, cluster)) ||
@@ -210,6 +215,7 @@ function holdsOn(object: KubeObject, { note }: Place, target: Target): Found['ho
       ...(other !== undefined && { cluster: other }),
       ...(acts && { acts }),
       ...(moved !== undefined && { movedTo: moved }),
+      ...(askedSync && Date.parse(askedSync.at) > Date.parse(firstStopOf(mark).at ?? '') && { askedSync }),
       ...(stop !== undefined && { stop }),
       ...(own && { command: forEarlierCluster(commandFor(object, note, target.name, mark.for), other, target.name) }),
     };

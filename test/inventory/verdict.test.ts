@@ -24,6 +24,18 @@ const young = ec2Volume('vol-1', { createTime: AFTER });
 const twin = { name: 'pv-1', handle: 'vol-1' };
 
 it.each<[string, readonly PvOptions[], Still, string[], { impactAt?: string }?]>([
+  [
+    'one that lost its claim shortly before',
+    [{ phaseSince: '2026-11-20T09:50:00Z' }],
+    { volumes: [ec2Volume()] },
+    ['vol-0: has the data'],
+  ],
+  [
+    'one that lost it hours before',
+    [{ phaseSince: '2026-11-20T07:00:00Z' }],
+    { volumes: [ec2Volume()] },
+    ['vol-0: in doubt'],
+  ],
   ['the disk of before', [{}], { volumes: [ec2Volume()] }, ['vol-0: has the data']],
   ['a disk that was deleted in EC2', [{}], { volumes: [] }, ['vol-0: missing']],
   ['a disk that nobody asked about', [{}], { noCloud: true }, ['vol-0: in doubt']],

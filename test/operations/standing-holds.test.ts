@@ -230,3 +230,13 @@ it('an Application that has failed over since its freeze gets no command that wo
   expect(holds).toMatchObject([{ acts: true, movedTo: 'west' }]);
   expect(holds[0]).not.toHaveProperty('stop');
 });
+
+it.each([
+  ['2026-12-17T18:05:00Z', true],
+  ['2026-12-17T17:55:00Z', false],
+])('a sync that a pipeline has asked for at %s is named: %s', async (startedAt, isNamed) => {
+  const marks = { 'drctl/freeze': '{"automated":{}}', 'holder.drctl/east-000': mark('east/freeze') };
+  const status = { operationState: { startedAt, operation: { initiatedBy: { username: 'ci-bot' } } } };
+  const found = await lookAt(stillWorld({ objects: [{ ...held('Application', 'shop', marks), status }] }));
+  expect(holdsText(found, 200).includes('Application ns/shop by ci-bot')).toBe(isNamed);
+});

@@ -142,10 +142,11 @@ export function blocked(
   const told = guards.every(({ overridable }) => overridable) ? kinds : kinds.slice(0, 1);
   const more = new Set(problems.map(([, , text]) => text)).size - told.length;
   // an earlier step may still make the PersistentVolume of what was chosen
-  const stubborn = contested
+  const [stubborn, ...further] = contested
     .filter(({ claim, candidates }) => claim.chosen === undefined || candidates.length > 0)
-    .flatMap((match) => match.problems.find((one) => !mayEndByItself(one, match, snapshots)) ?? [])
-    .at(0);
+    .flatMap((match) => match.problems.find((one) => !mayEndByItself(one, match, snapshots)) ?? []);
+  const besides =
+    further.length > 0 ? ` (and ${counted(further.length, 'more claim')}, with this or another problem)` : '';
   // which volume is new, that time tells for all claims at once
   const isTimeless =
     situation.impactAt === undefined && contested.some(({ problems: [one] }) => one && TIMED.has(one.code));
@@ -162,7 +163,7 @@ export function blocked(
     ...mindOf(
       onNewVolumesText(all),
       goneText(contested, [...snapshots, ...(cloud?.elsewhere ?? []), ...(cloud?.noted ?? [])], copiesElsewhere),
-      stubborn && `The claims may not come back without your help: ${stubborn.text}`,
+      stubborn && `The claims may not come back without your help: ${stubborn.text}${besides}`,
       late && `${late}. If the incident began before that, give an earlier --incident-start`,
     ),
     next: [

@@ -1,47 +1,32 @@
-import { snapshotsOfAnyCluster } from '../../inventory/disks.ts';
 import { textAt } from '../../inventory/fields.ts';
 import { isMadeAfter } from '../../inventory/lately.ts';
-import { type PvFacts, pvFactsOf } from '../../inventory/persistent-volume.ts';
-import { straysIn, withOwners } from '../../inventory/strays.ts';
 import { defineAction, isOverridden, type Planned, type Situation } from '../../model/action.ts';
 import { formatDuration } from '../../model/duration.ts';
-import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
+import type { ReadWorld } from '../../ports/read-world.ts';
 import { mindOf, warnsOfBlocks, withWarning } from '../minds.ts';
 import { onEitherCluster, proofReads } from '../scopes.ts';
 import { namespaceStateOf } from '../kube/apply-observe.ts';
-import { type Better, betterData, doubtsBeside, onlyForeign } from './better-data.ts';
-import { chooseBackup, type Chosen, homesOf, type ScheduleHome } from './choose-backup.ts';
+import { doubtsBeside } from './better-data.ts';
+import { chooseBackup, type Chosen } from './choose-backup.ts';
 import { claimsIn } from './no-copy-seen.ts';
 import { forGood, passedOver, withoutBackup, withoutLocation } from './early-refusal.ts';
-import { backupSnapshots, copiedDisks, type CopiedDisks, snapshotsLeft, type SnapshotsLeft } from './copied-disks.ts';
 import { emptyFilesDoubts } from './empty-files.ts';
-import { filesIn, type FilesSeen } from './files-seen.ts';
 import { withoutPods } from './without-pods.ts';
 import { givenUpDoubt, isGivenUp } from './given-up.ts';
-import { heldUpBy, type LeavingClaim, leavingClaims } from './leaving-claims.ts';
+import { heldUpBy } from './leaving-claims.ts';
 import { lostText } from './lost.ts';
-import { unselectedText } from './unselected.ts';
-import { withoutForeign } from './other-clusters.ts';
-import { bringsPods, type Exposed, exposedBy, overwritesOf } from './overwrites.ts';
+import { overwritesOf } from './overwrites.ts';
 import { expectedClaims, input, type Input, selectedClaims } from './restore-input.ts';
-import { restoreItem, restoreNameOf, wasCorrected } from './restore-object.ts';
-import { outcomeOf, outlived } from './restore-outcome.ts';
+import { restoreItem } from './restore-object.ts';
+import { hasEnded, outcomeOf, outlived } from './restore-outcome.ts';
 import { againstChoice, fromAnother, mixedText, withUnusedBackup } from './told-otherwise.ts';
-import { type RestoredClaim, restoredClaims } from './restored-claims.ts';
 import { alreadyThere, hasNoData } from './already-there.ts';
-import { dyingWith, hollowAmong, refusalBeside, type Survivor, survivorsOf, withoutDisks } from './survivors.ts';
-import {
-  backupsIn,
-  type BackupFacts,
-  concerns,
-  type LocationFacts,
-  locationsIn,
-  schedulesIn,
-  VELERO_API,
-} from './survey.ts';
+import { dyingWith, refusalBeside, type Survivor, withoutDisks } from './survivors.ts';
 import { SAY_IMPACT, showLine } from '../next.ts';
-import { busyText, serverDown, withCause } from './server-down.ts';
+import { withCause } from './server-down.ts';
 import { advisedIn } from './commands.ts';
+import { fewerText, startsEmptyText, withoutClaim, withoutVolumeKinds } from './no-data.ts';
+import { observe, type Seen } from './restore-observe.ts';
 
 const LOOKED_AT = [
   'Backup',
@@ -55,37 +40,6 @@ const LOOKED_AT = [
   'PodVolumeRestore',
   'DataDownload',
 ];
-
-interface Seen {
-  readonly backups: readonly BackupFacts[];
-  /** Only where data is to be restored. */
-  readonly copied?: FilesSeen & { disks: CopiedDisks; left: SnapshotsLeft };
-  readonly locations: readonly LocationFacts[];
-  readonly schedules: readonly ScheduleHome[];
-  readonly restore?: KubeObject;
-  /** The step has restored other objects before. */
-  readonly isCorrected: boolean;
-  readonly missing: readonly string[];
-  /** Those that are there, and that no restore has made. */
-  readonly others: readonly string[];
-  /** Where their data is to come back. */
-  readonly claims: readonly RestoredClaim[];
-  /** Volumes of the namespace that survive, with their data. */
-  readonly survivors: readonly Survivor[];
-  /** PersistentVolumes of the namespace that stay, though their disks are gone. */
-  readonly hollow: readonly PvFacts[];
-  readonly leaving: readonly LeavingClaim[];
-  readonly better: Better;
-  readonly exposed: Exposed;
-  readonly now: number;
-  /** The warning that Velero does not run. */
-  readonly down: string | undefined;
-  /** The warning about another Restore. */
-  readonly busy: string | undefined;
-  readonly unselected: string | undefined;
-  /** The namespace to restore. */
-  readonly place: KubeObject | undefined;
-}
 
 /**
  * Restores objects from the newest backup of before the incident start. It leaves volumes and claims out, unless the step asks
@@ -132,81 +86,6 @@ export const veleroRestore = defineAction<ReadWorld, Input, Seen>({
   plan: (given, seen, situation) => advisedIn(given.veleroNamespace, warnsOfBlocks(plan)(given, seen, situation)),
 });
 
-async function observe(given: Input, world: ReadWorld, situation: Situation): Promise<Seen> {
-  const kube = world.kube(situation.endpoint);
-  const namespace = given.veleroNamespace;
-  const [backups, locations, schedules, restores, volumes, expected] = await Promise.all([
-    backupsIn(kube, namespace),
-    locationsIn(kube, namespace),
-    schedulesIn(kube, namespace),
-    kube.list(VELERO_API, 'Restore', { namespace }),
-    kube.facts('v1', 'PersistentVolume', {}, pvFactsOf),
-    Promise.all(
-      given.expect.map(async (one) => {
-        const found = await kube.get({ ...one, namespace: given.namespace });
-        return found?.metadata.deletionTimestamp === undefined ? found : undefined;
-      }),
-    ),
-  ]);
-  // after the Restores: one that has ended has made its namespace by then
-  const place = await kube.get({ apiVersion: 'v1', kind: 'Namespace', name: given.namespace });
-  const restore = restores.find(({ metadata }) => metadata.name === restoreNameOf(given, situation));
-  const brings = given.volumes === 'restore-data';
-  const own = backups.filter((one) => concerns(one, given.namespace));
-  const wanted = { impactAt: situation.impactAt, named: situation.backup ?? given.backup };
-  const taken = await backupSnapshots(brings ? own : [], wanted, world);
-  const owned = brings ? await snapshotsOfAnyCluster(given.namespace, volumes, world, situation) : [];
-  const copied = brings && {
-    disks: await copiedDisks(given.namespace, backups, world, owned),
-    ...(await filesIn(given.namespace, bringsPods(given), kube)),
-    left: snapshotsLeft(taken),
-  };
-  const strays = brings ? await straysIn([given.namespace], volumes, world, situation) : [];
-  const ofNamespace = withOwners(volumes, strays).filter(({ claim }) => claim?.namespace === given.namespace);
-  const survivors = brings ? await survivorsOf(ofNamespace, world, situation) : [];
-  const better = brings
-    ? await betterData(given.namespace, { pvs: volumes, strays, backups, taken, owned }, world, situation)
-    : await onlyForeign(given.namespace, { pvs: volumes, backups: own }, world, situation);
-  const named = [situation.backup ?? given.backup, textAt(restore, 'spec', 'backupName')];
-  return {
-    place,
-    backups: withoutForeign(backups, better.foreign, {
-      namespace: given.namespace,
-      impactAt: situation.impactAt,
-      named,
-    }),
-    ...(copied && { copied }),
-    locations,
-    schedules: homesOf(
-      schedules.filter((one) => concerns(one, given.namespace)),
-      locations,
-    ),
-    ...(restore && { restore }),
-    isCorrected: wasCorrected(restores, given, situation),
-    missing: given.expect.flatMap(({ kind, name }, index) => (expected[index] ? [] : [`${kind} ${name}`])),
-    others: expected.flatMap((one) =>
-      one && one.kind !== 'PersistentVolumeClaim' && one.metadata.labels?.['velero.io/restore-name'] === undefined
-        ? `${one.kind} ${one.metadata.name}`
-        : [],
-    ),
-    survivors,
-    hollow: brings ? await hollowAmong(ofNamespace, survivors, world) : [],
-    leaving:
-      brings && !namespaceStateOf(place).terminating
-        ? await leavingClaims(given.namespace, selectedClaims(given), kube)
-        : [],
-    better,
-    claims: brings
-      ? await restoredClaims(expected.filter((one) => one !== undefined), given.namespace, world, situation) // prettier-ignore
-      : [],
-    exposed: await exposedBy(given, volumes, world, situation),
-    now: targetTime(world),
-    busy: busyText(restores),
-    unselected: unselectedText(given.selector, expected),
-    down: restore ? undefined : await serverDown(kube, namespace),
-  };
-}
-
 /** Volumes of before the disaster that the step is about. */
 function oldSurvivors(given: Input, { survivors }: Seen, { impactAt }: Situation): Survivor[] {
   const selected = selectedClaims(given);
@@ -220,6 +99,7 @@ function plan(written: Input, seen: Seen, situation: Situation): Planned {
   const given = { ...written, backup: situation.backup ?? written.backup };
   const missing = expectedClaims(given).filter((name) => seen.missing.includes(`PersistentVolumeClaim ${name}`));
   const refused =
+    withoutVolumeKinds(given) ??
     heldUpBy(seen.leaving, oldSurvivors(given, seen, situation)) ??
     fromAnother(given, seen, situation) ??
     uselessBackup(given, seen, situation) ??
@@ -279,7 +159,12 @@ function lostIn(given: Input, seen: Seen, situation: Situation): string | undefi
   const gone = chosen?.guards.find(({ guard }) => guard.name === 'snapshots-gone');
   if (!backup || (gone && !isOverridden(gone.guard, situation))) return undefined;
   const [expected, inBackup] = [expectedClaims(given), claimsIn(backup, seen.copied ?? {})];
-  return lostText({ namespace: given.namespace, expected, claims: seen.claims, backup, inBackup, backups }, impactAt);
+  const since = lostText(
+    { namespace: given.namespace, expected, claims: seen.claims, backup, inBackup, backups },
+    impactAt,
+  );
+  const fewer = restore && hasEnded(restore) && inBackup.length === 0 ? fewerText(given, backup, seen) : undefined;
+  return [fewer ?? [], since ?? []].flat().join('. ') || undefined;
 }
 
 function planned(given: Input, seen: Seen, situation: Situation): Planned {
@@ -294,6 +179,7 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     return { effect: 'changes', items: [{ key: `Namespace ${given.namespace}`, changes: [], ready: 0, because }] };
   }
   const isDone = seen.missing.length === 0 && !(seen.isCorrected && !seen.claims.some(hasNoData));
+  if (isDone && given.volumes === 'restore-data' && seen.claims.length === 0) return withoutClaim(given.namespace);
   if (isDone) return afterSetAside(given, seen, situation) ?? alreadyThere(given, seen.claims);
   const { impactAt } = situation;
   if (impactAt === undefined)
@@ -321,7 +207,12 @@ function planned(given: Input, seen: Seen, situation: Situation): Planned {
     effect: 'changes',
     items: [restoreItem(given, chosen.backup, because, situation)],
     because,
-    ...mindOf(chosen.warning, chosen.backup.isFound ? mind : undefined, mixedText(name, seen)),
+    ...mindOf(
+      chosen.warning,
+      chosen.backup.isFound ? mind : undefined,
+      mixedText(name, seen),
+      startsEmptyText(given, chosen.backup, seen),
+    ),
     ifNo: 'See all backups: velero backup get\nTo take another one: drctl resume --backup NAME',
     evidence: [chosen.evidence],
   };

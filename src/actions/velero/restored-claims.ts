@@ -52,6 +52,15 @@ export async function restoredClaims(
   }));
 }
 
+/** For each expected StatefulSet that has a template for claims, and none of these claims: what is missing, in words. */
+export function claimlessSets(expected: readonly KubeObject[], claims: readonly RestoredClaim[]): string[] {
+  return expected
+    .filter(({ kind }) => kind === 'StatefulSet')
+    .map(setFactsOf)
+    .filter((set) => set.templates.length > 0 && !claims.some(({ name }) => ownsClaim({ ...set, mounts: [] }, name)))
+    .map(({ name }) => `a claim of StatefulSet ${name}`);
+}
+
 function namesOf(pv: PvFacts | undefined, disks: Known['disks']): string[] {
   const snapshot = disks?.get(pv?.handle ?? '')?.snapshotId;
   return [...(pv ? namesOfVolume(pv) : []), ...(snapshot === undefined ? [] : [snapshot])];

@@ -20,7 +20,7 @@ const SETS_ACT =
  * `shown`: the run whose status stands above, with the command that continues it.
  */
 export function holdsText(held: StandingHolds, width = 80, shown?: string): string {
-  return `${taggedLines(held, width)
+  return `${[...taggedLines(held, width), ...syncedLines(held, width)]
     .map((line) => `${line}\n`)
     .join('')}${stoppedText(held, width, shown)}`;
 }
@@ -62,6 +62,15 @@ function taggedLines({ target, tagged, holds }: StandingHolds, width: number): s
     .slice(0, COMMANDS)
     .map((name) => commandLine(['drctl', 'run', 'end-protection', '--target', target, '--param', `namespace=${name}`]));
   return withHead(`${head} To remove it from those whose claims are back:`, commands, width);
+}
+
+/** A freeze does not stop a sync that a person or a pipeline asks for. */
+function syncedLines({ holds }: StandingHolds, width: number): string[] {
+  const texts = holds.flatMap(({ object, askedSync }) =>
+    askedSync ? `${object} by ${askedSync.by} at ${momentText(askedSync.at)}` : [],
+  );
+  const text = `SYNCED  Although its sync is off: ${namesOf([...new Set(texts)])}. Tell them to stop, and see what it changed.`;
+  return texts.length === 0 ? [] : wrapped(text, width);
 }
 
 function stoppedText({ target, holds, unseen }: StandingHolds, width: number, shown: string | undefined): string {
