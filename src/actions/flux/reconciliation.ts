@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { counted } from '../../model/counted.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import { commandLine } from '../../model/quote.ts';
 import { alongsideFlags } from '../../model/alongside.ts';
@@ -21,7 +22,7 @@ import {
 } from '../held-field.ts';
 import { type IfAllowed, stopFirst, withUnseen } from '../stop-first.ts';
 import { tooEarlyFor, unfinishedIn, waitingAnywhere, waitingAtStake } from '../unfinished.ts';
-import { blockedByFrozen, frozenBelow } from './frozen-below.ts';
+import { blockedByFrozen, type Frozen, frozenBelow, withoutUnfreeze } from './frozen-below.ts';
 import {
   type FluxFacts,
   fluxControllerOf,
@@ -49,8 +50,7 @@ interface Seen {
   readonly elsewhere: readonly string[];
   /** Why it is too early to resume Flux. */
   readonly waiting: readonly string[];
-  /** As `frozenBelow` gives them. */
-  readonly frozen?: readonly string[];
+  readonly frozen?: readonly Frozen[];
   readonly only?: readonly string[];
   readonly unseen?: string;
 }
@@ -164,7 +164,9 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
   if (wanted.length > 0) {
     const found =
-      state === 'as-before' ? releaseWords(deployers.map(heldOf), situation) : mindOf(...deployers.map(leavingText));
+      state === 'as-before'
+        ? { ...releaseWords(deployers.map(heldOf), situation), ...withoutUnfreeze(seen.frozen ?? []) }
+        : mindOf(...deployers.map(leavingText), remoteBelow(deployers, remote));
     return { effect: 'changes', items: wanted, ...found };
   }
   const others =
@@ -176,7 +178,13 @@ function plan({ state }: Input, seen: Seen, situation: Situation): Planned {
   const held = deployers.map(heldOf);
   const left =
     state === 'suspended'
-      ? mindOf(...deployers.map(leavingText), strangersLeft(elsewhere).mind, remoteLeft(remote), heldAgain(held))
+      ? mindOf(
+          ...deployers.map(leavingText),
+          strangersLeft(elsewhere).mind,
+          remoteBelow(deployers, remote),
+          remoteLeft(remote),
+          heldAgain(held),
+        )
       : mindOf(stillOff(held, situation).mind, takenBack(deployers));
   return {
     effect: 'satisfied',
@@ -192,6 +200,15 @@ function remoteLeft(remote: readonly string[]): string | undefined {
   const [kind = '', namespace = '', name = ''] = first.split(/[ /]/);
   const more = remote.length > 1 ? ` and ${remote.length - 1} more` : '';
   return `Flux goes on for ${first}${more}: drctl does not know where a kubeconfig leads. If it leads to this cluster: flux suspend ${kind.toLowerCase()} ${name} -n ${namespace}`;
+}
+
+/** The root of a hub also writes the Kustomizations of other clusters. */
+function remoteBelow(suspended: readonly FluxFacts[], remote: readonly string[]): string | undefined {
+  const written = new Set(suspended.flatMap(({ below }) => below));
+  const count = remote.filter((one) => written.has(one)).length;
+  return count === 0
+    ? undefined
+    : `What drctl suspends also writes ${counted(count, 'deployer')} with a kubeconfig. These get no new path, version or values from Git meanwhile. Tell their owners`;
 }
 
 const BUSY = 'waits for Flux to end what it has begun';

@@ -4,6 +4,7 @@ import { destinationsOf } from '../../inventory/destinations.ts';
 import { FLUX_DEPLOYERS } from '../../inventory/flux.ts';
 import { ordinalsOf, setFactsOf } from '../../inventory/workloads.ts';
 import type { Change } from '../../model/change.ts';
+import { HOLD_NOTES } from '../../model/hold-mark.ts';
 import { groupOf } from '../../model/object-ref.ts';
 import type { KubeObject } from '../../ports/read-world.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -12,6 +13,8 @@ import { isHook, isKind, isSuspended, keyOf, type Thing } from '../thing.ts';
 import { forces, isInSource, namedIn } from './argocd-resources.ts';
 import { inventoryOf } from './flux-elsewhere.ts';
 import { deploysWith } from './flux-resources.ts';
+import { makesGoneDeployer } from './gone-children.ts';
+import { isHere } from './unread-objects.ts';
 import { isCustom, isOfDatabase } from '../../inventory/custom-kinds.ts';
 import { onlyStops } from '../only-stops.ts';
 import { PLACE } from './argocd-applications.ts';
@@ -108,7 +111,7 @@ export function madeBy({ was, is }: ObjectEvent & { readonly is: Thing }, view: 
       ? undefined
       : byDeployers(view.ofKind('argoproj.io', 'Application').filter((one) => deploysInto(one, metadata.name)));
   if (isKind(is, 'argoproj.io', 'ApplicationSet')) return was ? undefined : byTemplate(is);
-  if (isKind(is, 'argoproj.io', 'Application') || isFlux(is)) return byDeployer(is, was);
+  if (isKind(is, 'argoproj.io', 'Application') || isFlux(is)) return byDeployer(is, was, view);
   const made = !was && getsClaims(apiVersion, kind, is.object) ? within([namespace], [metadata.name]) : undefined;
   return made && lacksClaims(is, view) ? { ...made, bringsSets: true } : made;
 }
@@ -130,10 +133,14 @@ function within(places: readonly string[], stems: readonly string[]): Made | und
   return places.length === 0 ? undefined : { named: false, has, stems };
 }
 
-function byDeployer(is: Thing, was: Thing | undefined): Made | undefined {
+function byDeployer(is: Thing, was: Thing | undefined, view: ClusterView): Made | undefined {
   const isNew = (reason: string): boolean =>
     !was || !reasonsToSync(was).includes(reason) || placeOf(was) !== placeOf(is);
   if (!reasonsToSync(is).some(isNew)) return undefined;
+  // the actions that end a hold look at the whole cluster themselves
+  const isHeld = Object.values(HOLD_NOTES).some((note) => was?.object.metadata.annotations?.[note] !== undefined);
+  if (was && !isHeld && isHere(is) && makesGoneDeployer(is, view))
+    return { named: false, has: () => true, stems: stemsOf(is) };
   return was ? byDeployers([is]) : { named: false, has: () => false, ...byDeployers([is]), bringsAny: true };
 }
 

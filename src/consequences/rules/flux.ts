@@ -52,14 +52,15 @@ export const flux: ConsequenceRule = {
     if (VALUES.has(was.object.kind))
       return is && isDeepStrictEqual(fieldOf(was.object, 'data'), fieldOf(is.object, 'data'))
         ? []
-        : [...readersOf(was, view).flatMap((one) => pruned(one, one, view)), ...unreadReaders(was, view)];
+        : [...readersOf(was, view).flatMap((one) => rendered(one, one, view)), ...unreadReaders(was, view)];
     const group = groupOf(was.object.apiVersion);
     if (!GROUPS.has(group)) return [];
     if (group === SOURCE) return is ? afterSource(was, is, view) : [];
     if (!is) return deleted(was, view);
     const goesOn = isSuspended(was) && !isSuspended(is);
     if (goesOn && is.object.metadata.deletionTimestamp !== undefined) return deleted(is, view);
-    if (isOther(was, is) || isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
+    if (isOther(was, is) || (!goesOn && !prunes(was) && prunes(is))) return rendered(was, is, view);
+    if (isForced(was, is) || (!goesOn && !acts(was) && acts(is))) return pruned(was, is, view);
     if (!goesOn && !triesAgain(was, is)) return isReadySooner(was, is) ? afterReady(is, view) : [];
     return guessed(pruned(was, is, view));
   },
@@ -67,7 +68,8 @@ export const flux: ConsequenceRule = {
 
 function afterSource(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   const ofUsers = (): Reaction[] => usersOf(was, view).flatMap((one) => pruned(one, one, view));
-  if (isOther(was, is) || isResumed({ was, is })) return ofUsers();
+  if (isOther(was, is)) return usersOf(was, view).flatMap((one) => rendered(one, one, view));
+  if (isResumed({ was, is })) return ofUsers();
   return triesAgain(was, is) ? guessed(ofUsers()) : [];
 }
 
@@ -111,7 +113,7 @@ function afterMaking(made: Thing, view: ClusterView): Reaction[] {
     return [
       ...readersOf(made, view)
         .filter((one) => !isSuspended(one))
-        .flatMap((one) => mayLose(one, `${nameOf(made)} gives it other values`, view)),
+        .flatMap((one) => [...mayLose(one, `${nameOf(made)} gives it other values`, view), ...outside(one, one)]),
       ...unreadReaders(made, view),
     ];
   return isFluxDeployer(made) && !isSuspended(made) ? mayLose(made, 'it writes over what is there already', view) : [];
@@ -213,35 +215,51 @@ function acts(thing: Thing): boolean {
   return !isSuspended(thing) && (isKind(thing, HELM, 'HelmRelease') || may);
 }
 
+const PRUNES = 'deletes what it deployed that its source no longer holds';
+
 /** drctl refuses the change where `prune` or `force` can delete data. It asks about all other data that the deployer reaches. */
 function pruned(was: Thing, is: Thing, view: ClusterView): Reaction[] {
   if (isSuspended(is)) return [];
-  const what = prunes(is)
-    ? 'deletes what it deployed that its source no longer holds'
-    : 'deletes and makes anew what it cannot change (force)';
+  const what = prunes(is) ? PRUNES : 'deletes and makes anew what it cannot change (force)';
   const own = acts(is) ? notKept(was, view) : [];
   return [
     // it leaves the old place, and writes in the new one
     ...[...new Set([was, is])].flatMap((one) => mayLose(one, 'nobody can tell what its source holds now', view)),
     ...hooksOf(is, view),
     ...own.map((thing) => ({ thing, through: `${nameOf(is)} ${what}`, may: true as const })),
-    ...(prunes(is) && isOther(was, is) ? outsideAmong(inventoryOf(was), `${nameOf(is)} ${what}`) : []),
-    ...(prunes(is) && isOther(was, is) ? followUnread(listedByFlux(was), { by: is, how: 'Prune' }, view) : []),
-    ...throughChildren(is, view),
+    ...allBelow(is, view).flatMap((child) =>
+      mayLose(child, `${nameOf(is)} may give it another source or other values`, view),
+    ),
   ];
+}
+
+/**
+ * The same where the change itself makes it render something else: by its own fields, by those of its source, or by its values. Then all
+ * that it lists may go, also what stands for data outside the cluster.
+ */
+function rendered(was: Thing, is: Thing, view: ClusterView): Reaction[] {
+  if (isSuspended(is)) return [];
+  return [
+    ...pruned(was, is, view),
+    ...outside(was, is),
+    ...(prunes(is) ? followUnread(listedByFlux(was), { by: is, how: 'Prune' }, view) : []),
+    ...allBelow(is, view).flatMap((child) => outside(child, child)),
+  ];
+}
+
+function outside(was: Thing, is: Thing): Reaction[] {
+  return prunes(is) ? outsideAmong(inventoryOf(was), `${nameOf(is)} ${PRUNES}`) : [];
 }
 
 /**
  * A Kustomization also writes the Kustomizations, HelmReleases, sources and values that it deploys, and these then delete by themselves. That needs no
  * pruning of its own. A child that is suspended counts too: it is often resumed in the same step.
  */
-function throughChildren(parent: Thing, view: ClusterView): Reaction[] {
+function allBelow(parent: Thing, view: ClusterView): Thing[] {
   const found = new Map([[keyOf(parent), parent]]);
   // a Map also gives what is added while it is read
   for (const one of found.values()) for (const child of deployersBelow(one, view)) found.set(keyOf(child), child);
-  return [...found.values()]
-    .slice(1)
-    .flatMap((child) => mayLose(child, `${nameOf(parent)} may give it another source or other values`, view));
+  return [...found.values()].slice(1);
 }
 
 /** Hooks have no mark of their release. */

@@ -14,10 +14,14 @@ const HOLDS_DATA =
 const STORE =
   /(?:(?:upbound|crossplane)\.io|cnrm\.cloud\.google\.com|services\.k8s\.aws|azure\.com|rabbitmq\.com) \w*(?:Instance|Cluster|Server|Cache|ReplicationGroup|Domain|Queue|Vhost|Dataset|Account|Repository|Vault|Key)$/;
 
+/** A whole cluster, or whatever a Terraform module has made: Cluster API, and the controllers for Terraform of Flux, Crossplane and HashiCorp. */
+const INFRASTRUCTURE =
+  /^(?:cluster\.x-k8s\.io Cluster|infra\.contrib\.fluxcd\.io Terraform|(?:tf(?:\.m)?\.upbound|app\.terraform)\.io Workspace)$/;
+
 function holdsData({ apiVersion, kind }: KubeObject): boolean {
   const group = groupOf(apiVersion);
   if (!isCustom(apiVersion, kind) || HARMLESS.test(group)) return false;
-  return HOLDS_DATA.test(kind) || STORE.test(`${group} ${kind}`);
+  return HOLDS_DATA.test(kind) || [STORE, INFRASTRUCTURE].some((one) => one.test(`${group} ${kind}`));
 }
 
 /** A doubt about each of these that holds such data. A deployer lists them by kind and name only, so their policies are not known. */

@@ -31,6 +31,7 @@ import {
   KUSTOMIZE,
   namespacesOfFlux,
 } from './flux-resources.ts';
+import { listedIn, makesGoneDeployer } from './gone-children.ts';
 import { withoutOwners } from './garbage-collector.ts';
 import { volumesOf } from './operators.ts';
 import { backupsIn } from './velero-backups.ts';
@@ -141,16 +142,13 @@ function deploysPrograms(one: Thing): boolean {
 
 /** Nothing tells where it will write: it makes a deployer that is gone or may not be read, or it has never said what it deploys. */
 function mayWriteAnywhere(deployer: Thing, view: ClusterView): boolean {
-  const { object, endpoint } = deployer;
+  const { object } = deployer;
   const isApplication = isKind(deployer, ARGO, 'Application');
   if (!isApplication && !isKind(deployer, KUSTOMIZE, 'Kustomization')) return false;
   if (fieldOf(object, 'spec', 'kubeConfig') !== undefined) return false;
-  const listed = isApplication
-    ? listAt(object, 'status', 'resources').map((one): Thing => ({ endpoint, object: namedIn(one) }))
-    : inventoryOf(deployer);
+  const listed = listedIn(deployer);
   const makes = listed.filter((one) => DEPLOYERS.has(one.object.kind));
-  if (makes.some((one) => [endpoint, 'cluster' as const].every((at) => !view.find({ ...one, endpoint: at }))))
-    return true;
+  if (makesGoneDeployer(deployer, view)) return true;
   if (!isApplication) return listed.length === 0 && textAt(object, 'spec', 'targetNamespace') === undefined;
   // the template of a set, whose placeholder may stand for any namespace
   if (textAt(object, 'spec', 'destination', 'namespace')?.includes('{{')) return true;

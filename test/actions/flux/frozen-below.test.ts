@@ -40,3 +40,28 @@ it('Flux does not go on above a controller of Argo CD that another cluster has s
   const planned = await planIn(fluxReconciliation, { state: 'as-before' }, { objects }, ENDING);
   expect(planned.because).toContain('Deployment argocd/sets, which is frozen by t/step for shop');
 });
+
+it.each([
+  [{ 'drctl/freeze': '{}', ...OURS }, expect.stringContaining('Flux deploys Application argocd/shop, and would end')],
+  [{}, undefined],
+])('an undo of the suspension hears of an Application with %j', async (annotations, text) => {
+  const objects = [
+    held(kustomization('apps', { suspend: true }, ['argocd_shop_argoproj.io_Application'])),
+    {
+      apiVersion: 'argoproj.io/v1alpha1',
+      kind: 'Application',
+      metadata: { namespace: 'argocd', name: 'shop', annotations },
+    },
+  ];
+  const planned = await planIn(fluxReconciliation, { state: 'as-before' }, { objects }, ENDING);
+  expect('ifAtOnce' in planned ? planned.ifAtOnce : undefined).toEqual(text);
+});
+
+it('the plan counts the deployers of other clusters below a root that is to be suspended', async () => {
+  const objects = [
+    kustomization('root', {}, ['flux-system_west_kustomize.toolkit.fluxcd.io_Kustomization']),
+    kustomization('west', { kubeConfig: { secretRef: { name: 'west' } } }),
+  ];
+  const { mind } = await planIn(fluxReconciliation, { state: 'suspended' }, { objects }, ENDING);
+  expect(mind).toContain('also writes 1 deployer with a kubeconfig');
+});
