@@ -13,7 +13,7 @@ const TIES: Readonly<Record<Tie, string>> = {
   tags: 'it has the tags of the claim',
   snapshot: 'a snapshot of the claim was taken of it',
   copy: 'somebody copied data of the claim to it',
-  'volume name': 'it was made as the PersistentVolume that the manifest of the claim names',
+  'volume name': 'it was made as the PersistentVolume that the claim or its manifest names',
   earlier: 'a dump shows that the claim had it earlier',
   'late copy': 'somebody made it after the incident start, perhaps for another cluster',
 };

@@ -16,7 +16,7 @@ import { isOwnCopy } from './own-copies.ts';
 
 /**
  * What ties a disk to a claim. `snapshot`: it was taken of that disk, and has the claim's tags. `copy`: it was made from the claim's data.
- * `volume name`: the manifest of the claim names a PersistentVolume, and the driver has written that name on it.
+ * `volume name`: the claim, or its manifest, names a PersistentVolume, and the driver has written that name on it.
  * `earlier`: a dump shows that the claim had left it. That counts only where its later disk is gone.
  * `late copy`: it has the claim's tags, and somebody else has made it since the disaster.
  */
@@ -75,7 +75,7 @@ export async function holdersOf(
   const keys = new Set(open.map(keyOf));
   const inAccount = await cloud.volumes({});
   const lost = lostVolumesOf(open, sources);
-  const byName = byVolumeName(lost, inAccount, sources.snapshots);
+  const byName = [lost, namedByClaims(keys, sources)].flatMap((one) => byVolumeName(one, inAccount, sources.snapshots));
   const own = [...named.filter(({ of }) => keys.has(of)), ...byName];
   const there = new Set(inAccount.filter(isThere).map(({ id }) => id));
   const earlier = earlierPairs(own, sources, there);
@@ -169,6 +169,16 @@ function lostVolumesOf(claims: readonly ExpectedClaim[], { pvs, dumped }: Source
   return new Map(
     claims.flatMap((one) =>
       one.dumpedOn?.startsWith('pvc-') && !there.has(one.dumpedOn) ? [[keyOf(one), one.dumpedOn]] : [],
+    ),
+  );
+}
+
+/** The same where a claim of the cluster names it: Velero, or a person with a dump, has brought the claim back without its volume. */
+function namedByClaims(keys: ReadonlySet<string>, { pvs, dumped, survey }: Sources): Map<string, string> {
+  const there = new Set([...pvs.map(({ name }) => name), ...dumped.map(({ volume }) => volume)]);
+  return new Map(
+    survey.claims.flatMap(({ volumeName, ...claim }) =>
+      volumeName !== undefined && !there.has(volumeName) && keys.has(keyOf(claim)) ? [[keyOf(claim), volumeName]] : [],
     ),
   );
 }

@@ -16,12 +16,11 @@ import { movedDisksIn, movedDiskText } from '../../inventory/work-disks.ts';
 import { defineAction, type Planned, type Situation } from '../../model/action.ts';
 import type { Item } from '../../model/change.ts';
 import { counted } from '../../model/counted.ts';
-import type { Evidence } from '../../model/question.ts';
 import type { CloudVolume } from '../../ports/disks.ts';
 import { type KubeObject, type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { rehearsedText } from '../ebs/own-copies.ts';
 import { mindOf, warnsOfBlocks } from '../minds.ts';
-import { otherDisks, showLine } from '../next.ts';
+import { otherDisks } from '../next.ts';
 import { autoModeText } from './auto-mode.ts';
 import { blockedByTemplate, unclaimedIn, unclaimedText } from './unclaimed.ts';
 import { blockedByNote } from './noted-otherwise.ts';
@@ -73,6 +72,8 @@ import {
   wantedInput,
 } from './wanted-claims.ts';
 import { takenTwice, usedAlready } from './shared-disks.ts';
+import { askAboutSurplus, askForManifests, withoutSurplus } from './undescribed-disks.ts';
+import { askAboutOtherName } from './pinned-names.ts';
 import { unplacedText } from './unplaced-pods.ts';
 import { blockedByUntagged, copiedTagsText, unclearText } from './shared-account.ts';
 
@@ -218,9 +219,10 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   }));
   const open = askAboutOptions(options, seen, situation);
   if (open) return open;
-  const found = options.flatMap(({ match, only }) =>
+  const all = options.flatMap(({ match, only }) =>
     only ? [{ match, bare: only, made: manifestOf(match, only, seen, taken) }] : [],
   );
+  const { found, leftOut } = withoutSurplus(all, seen, situation);
   const unsure = askAboutFound(found, given, sources, situation);
   if (unsure) return unsure;
   const held = found.flatMap(({ bare: { disk } }) => (disk ? heldElsewhere(disk, seen.survey.nodes) : []));
@@ -240,7 +242,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   const { mind: unclaimed } = mindOf(unclaimedText(left, given.namespace), seen.released);
   const policy = otherPolicyText(rebuiltAmong(seen.manifests, seen.survey.volumes));
   const loss = passedLoss(options, seen.survey, situation);
-  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, policy) };
+  const notes = { ...loss, ...mindOf(passedDisksText(seen, situation), moved, unclaimed, policy, leftOut) };
   // also where somebody else has made the PersistentVolumes and the claims
   const alive = options.length > 0 ? blockedByLife(seen.used, situation) : undefined;
   if (alive) return alive;
@@ -258,7 +260,7 @@ function plan(given: Wanted, seen: Seen, situation: Situation): Planned {
   if (stop) return stop;
   const unsaid = found.flatMap(({ made }) => (typeof made === 'string' ? made : []));
   const evidence = [evidenceOf(found, situation)];
-  if (unsaid.length > 0) return askForManifests(unsaid, given, evidence);
+  if (unsaid.length > 0) return askAboutSurplus(found, seen) ?? askForManifests(unsaid, given, evidence);
   const items = found.flatMap(({ match, made }) => (typeof made === 'string' ? [] : [itemOf(match, made, situation)]));
   return {
     effect: 'changes',
@@ -312,6 +314,7 @@ function askAboutFound(
     usedAlready(found, seen.over) ??
     askAboutOtherCluster(found, given, seen, situation) ??
     askAboutPassedDisk(found, seen, situation) ??
+    askAboutOtherName(found, seen.taken) ??
     (isWhole(given) ? askAboutLaterName(found, seen, situation) : undefined)
   );
 }
@@ -333,20 +336,6 @@ function undumped(found: readonly Found[]): CloudVolume[] {
 
 function pairingOf({ match, only }: { readonly match: Match; readonly only?: Bare }) {
   return only ? { claim: match.claim, own: { cloud: only.disk, pv: only.dump && pvFactsOf(only.dump) } } : match;
-}
-
-function askForManifests(unsaid: readonly string[], given: Wanted, evidence: Evidence[]): Planned {
-  return {
-    effect: 'blocked',
-    because: `the tags of its disk do not say ${unsaid[0] ?? ''}${unsaid.length > 1 ? ` (and ${unsaid.length - 1} more)` : ''}`,
-    next: [
-      given.manifests === undefined
-        ? 'name the manifests of the application in the step, or a dump of its PersistentVolumes: "manifests"'
-        : `add a manifest of that claim, with its accessModes and storageClassName, or one of its PersistentVolume, with the id of the disk and its fsType, to ${given.manifests}. A raw disk also needs volumeMode: Block, or it is formatted. Then resume with --accept-definition --because "…"`,
-      showLine('storageclass'),
-    ],
-    evidence,
-  };
 }
 
 function lostText(found: readonly Found[], { cloud }: Survey): string {

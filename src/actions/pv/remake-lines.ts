@@ -50,7 +50,8 @@ export function terminatingLines(matches: readonly Match[]): string[] {
     ...volumes.map((name) => `keep its object: ${saveLine(name)}`),
     ...new Set(matches.filter(({ live }) => live).flatMap((one) => [...adoptionLines(one), ...stopLines(one)])),
     ...(claims.length > 0 ? [`then delete ${claim}: ${where} delete pvc ${claims.join(' ')}`] : []),
-    `once ${isGone} among the manifests, abort this run, and start namespace-deleted again, which makes each volume anew. If no other volume is left, skip its step retain`,
+    'if a finalizer of another program holds a volume, ask its owner to take that off. drctl never does',
+    `once ${isGone} among the manifests, abort this run, and start namespace-deleted or cluster-lost again, which make each volume anew. If no other volume is left, skip the step retain`,
   ];
 }
 
