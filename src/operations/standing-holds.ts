@@ -1,4 +1,4 @@
-import { askedSyncOf } from '../actions/argocd/comparison.ts';
+import { askedSyncOf } from '../inventory/asked-sync.ts';
 import { FROZEN, movedTo } from '../inventory/freeze-note.ts';
 import { isInCluster, isKnownAs, statedDestinationOf } from '../inventory/argocd-destination.ts';
 import { isActing, stopLine } from '../inventory/acting.ts';

@@ -10,17 +10,10 @@ import type { KubeObject, KubeReader, ReadWorld } from '../../ports/read-world.t
 import { operatorOver } from '../applied-again.ts';
 import { type Holders, holdersOf } from '../holding.ts';
 import { judgeOf, type Whose } from './clusters.ts';
-import {
-  askedSyncOf,
-  blindnessOf,
-  isComparedNow,
-  OPERATOR,
-  type Pruned,
-  prunedBy,
-  resourceLabel,
-} from './comparison.ts';
+import { blindnessOf, isComparedNow, type Pruned, prunedBy, resourceLabel } from './comparison.ts';
 import { appliedByOf } from './applied-by.ts';
 import { type ControllerFacts, controllersIn } from './controllers.ts';
+import { askedSyncOf, OPERATOR } from '../../inventory/asked-sync.ts';
 import { FROZEN, movedTo, noteOf } from '../../inventory/freeze-note.ts';
 import { skipsReconcile } from '../../inventory/paused-applications.ts';
 import { definedOf } from '../../inventory/persistent-volume.ts';

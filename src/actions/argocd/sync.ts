@@ -13,7 +13,7 @@ import { refusalIfHeldElsewhere } from '../kube/held-elsewhere.ts';
 import { askAbout, reachOfPatch } from '../kube/shared-deployers.ts';
 import { HELD_KINDS, refusalIfStopped, stoppedBelow } from './sync-holds.ts';
 import { FROZEN } from '../../inventory/freeze-note.ts';
-import { OPERATOR } from './comparison.ts';
+import { OPERATOR } from '../../inventory/asked-sync.ts';
 import { ARGO_API, collisionsOf, REFRESH } from './survey.ts';
 import { SEE_APPLICATIONS, showLine } from '../next.ts';
 
