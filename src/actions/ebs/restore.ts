@@ -175,10 +175,8 @@ async function observe(given: Wanted, world: ReadWorld, situation: Situation, on
   const known = [...claims, ...dumped, ...seen.volumes.flatMap(({ claim }) => claim ?? [])];
   const members = [...left, ...known.flatMap(({ namespace, name }) => (namespace === given.namespace ? name : []))];
   const short = only ? undefined : shortAmong(given.namespace, members, here);
-  const orphans =
-    open.length > 0 || short
-      ? await orphanedSnapshots(given.namespace, live ?? [], [...tagged, ...all], world, situation)
-      : [];
+  const contents = seen.cloud && (open[0] ?? holders[0] ?? short) ? [...objects, ...(live ?? [])] : [];
+  const orphans = await orphanedSnapshots(given.namespace, contents, [...tagged, ...all], world, situation);
   const moved = await perhapsMoved(tagged, world, situation);
   const unsure = live ? [] : undecided(expected, seen, situation);
   const copies = await emptyCopies(seen.cloud?.volumes ?? [], world.cloud, situation.impactAt);

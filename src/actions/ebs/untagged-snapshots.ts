@@ -10,9 +10,10 @@ import { type Guard, isOverridden, type Planned, type Situation } from '../../mo
 import { RIGHTS_COMMAND } from '../../model/errors.ts';
 import { counted } from '../../model/counted.ts';
 import { digestOf } from '../../model/digest.ts';
-import type { CloudSnapshot } from '../../ports/disks.ts';
+import type { CloudSnapshot, CloudVolume } from '../../ports/disks.ts';
 import type { KubeObject, ReadWorld } from '../../ports/read-world.ts';
 import { type Choice, newestOfEach } from './choose-snapshot.ts';
+import type { Holders } from './holders.ts';
 import type { MovedDisk } from './moved-snapshots.ts';
 
 /**
@@ -95,7 +96,7 @@ export interface Orphan extends CloudSnapshot {
 
 /**
  * Snapshots whose VolumeSnapshot has gone with the namespace, and whose claim nothing else tells: neither `known`, nor the tags of a disk that is
- * still there.
+ * still there. `objects` are the manifests, and what `csiObjects` has read.
  */
 export async function orphanedSnapshots(
   namespace: string,
@@ -136,20 +137,33 @@ export function shortAmong(
   return found && { namespace, database: `${found.kind} ${found.metadata.name}` };
 }
 
-/** Nobody is to give a claim up, or to take an older snapshot of it, while such a snapshot may have its data. */
+/** `tagged`: the claim is to get this one, to which only its tags lead. */
+type Doubted = Choice & { readonly tagged?: CloudVolume };
+
+function byTagsAlone({ claim, all: [only, ...more] }: Holders): Doubted[] {
+  return only && 'disk' in only && only.by === 'tags' && more.length === 0 ? [{ claim, tagged: only.disk }] : [];
+}
+
+/** Nobody is to give a claim up, or to take an older snapshot or disk of it, while such a snapshot may have its data. */
 export function blockedByOrphans(
   choices: readonly Choice[],
-  { orphans, short }: { readonly orphans: readonly Orphan[]; readonly short: Short | undefined },
+  {
+    orphans,
+    short,
+    holders,
+  }: { readonly orphans: readonly Orphan[]; readonly short: Short | undefined; readonly holders: readonly Holders[] },
   situation: Situation,
 ): Planned | undefined {
-  const laterThan = ({ only }: Choice) =>
-    newestOfEach(orphans).filter(({ startTime }) => startTime > (only?.startTime ?? ''));
+  const laterThan = ({ only, tagged }: Doubted) =>
+    newestOfEach(orphans).filter(({ startTime }) => startTime > (only?.startTime ?? tagged?.createTime ?? ''));
   const member: Choice[] = short ? [{ claim: { namespace: short.namespace, name: 'CLAIM' } }] : [];
-  const choice = [...choices, ...member].find(
-    (one) => !(one.several ?? one.pending ?? one.claim.chosen) && laterThan(one).length > 0,
-  );
+  const all: Doubted[] = [...choices, ...member, ...holders.flatMap(byTagsAlone)];
+  const choice = all.find((one) => !(one.several ?? one.pending ?? one.claim.chosen) && laterThan(one).length > 0);
   if (!choice) return undefined;
-  const { claim, only } = choice;
+  const { claim, only, tagged } = choice;
+  const state = tagged
+    ? `has only ${tagged.id}, made ${tagged.createTime.slice(0, 16)}Z, and may have had a later disk`
+    : 'has no volume';
   const newest = [...laterThan(choice), ...(only ? [only] : [])];
   // of all, so that an override holds while the step goes from claim to claim
   const evidence = digestOf(orphans.map(({ id }) => id).toSorted());
@@ -160,11 +174,12 @@ export function blockedByOrphans(
     orphans.flatMap((one) => (one.id === id && one.called ? ` (VolumeSnapshot ${one.called})` : [])).join();
   return {
     effect: 'blocked',
-    because: `${short && member.includes(choice) ? `a member of ${short.database}` : of} has no volume. VolumeSnapshots of ${claim.namespace} have left snapshots of ${counted(laterThan(choice).length, 'disk')}, and nothing says of which claim each is`,
+    because: `${short && member.includes(choice) ? `a member of ${short.database}` : of} ${state}. VolumeSnapshots of ${claim.namespace} have left snapshots of ${counted(laterThan(choice).length, 'disk')}, and nothing says of which claim each is`,
     next: [
       ...newest.map(
         (one) => `if ${one.volumeId} was its disk, as of ${one.startTime}${nameOf(one)}: --choose ${of}=${one.id}`,
       ),
+      ...(tagged ? [`if ${tagged.id} is right: --choose ${of}=${tagged.id}`] : []),
       'if none of them is needed: override it',
     ],
     guards: [guard],

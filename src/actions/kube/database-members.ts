@@ -92,7 +92,8 @@ function emptyFirstMember(database: KubeObject, names: readonly string[]): Misfi
       `see which disk has the data: drctl volumes --namespace ${namespace}`,
       'copy that disk: aws ec2 create-snapshot --volume-id VOLUME',
       `then give the copy to the first member: --choose ${namespace}/${first}=SNAPSHOT`,
-      `if it is to begin empty: ${leaveOutLine(database, names)}`,
+      // its members find their claims by name, whatever the labels say
+      'if it is to begin empty, give it another name in its manifest: --accept-definition --because "…"',
     ],
   };
 }

@@ -38,7 +38,9 @@ export async function unreadyDatabases(
     if (!operator) return [];
     const own = claims.flat().flatMap((live) => {
       const marks = live.namespace === object.metadata.namespace && operator.marksOf(object, live.name);
-      return marks && !isLeftOut(live, marks) ? [{ live, marks }] : [];
+      // no label keeps a claim from a member that mounts it by its name
+      const isNamed = operator.allClaimsOf?.(object).includes(live.name) === true;
+      return marks && (isNamed || !isLeftOut(live, marks)) ? [{ live, marks }] : [];
     });
     const names = own.map(({ live }) => live.name);
     const starting = own.filter(({ live }) => isOfNewMember(database, live.name));

@@ -144,3 +144,23 @@ it.each([
   const snapshots = [snapshot('snap-1', day), { ...snapshot('snap-2', 18, OF_DB), volumeId: 'vol-8' }];
   expect((await plan({ objects: [nodeObject(), content()], snapshots })).effect).toBe(effect);
 });
+
+it.each([
+  ['has no disk', undefined, true],
+  ['has a disk by its tags from before that snapshot', '2026-01-01T00:00:00Z', true],
+  ['has one from after it', '2026-11-20T05:00:00Z', false],
+])('only the manifests have a content that leads to no claim, and the claim %s', async (_, createTime, isAsked) => {
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'db', namespace: 'shop' } };
+  const still = {
+    objects: [nodeObject()],
+    files: [{ path: '/m/all.json', text: JSON.stringify({ kind: 'List', items: [claim, content()] }) }],
+    volumes: createTime === undefined ? [] : [ec2VolumeFor('vol-0', 'db', { createTime })],
+    snapshots: [
+      { id: 'snap-1', volumeId: 'vol-gone', state: 'completed', startTime: '2026-11-20T03:00:00Z', tags: {} },
+    ],
+  };
+  const plan = (choices = {}) =>
+    planIn(ebsRestore, { namespace: 'shop', manifests: '/m' }, still, { impactAt: '2026-11-20T10:00:00Z', choices });
+  expect(JSON.stringify(await plan()).includes('--choose shop/db=snap-1')).toBe(isAsked);
+  expect(changesIn(await plan(CHOSEN))).toHaveLength(1);
+});

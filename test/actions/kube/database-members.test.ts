@@ -60,6 +60,11 @@ it.each([
   expect(await unready(database, claims, { [last]: { 'drctl/left-out': 'true' } })).toBeUndefined();
 });
 
+it('no label leaves out a claim that a member mounts by its name', async () => {
+  const found = await unready(zalando(2), ['pgdata-db-1'], { 'pgdata-db-1': { 'drctl/left-out': 'true' } });
+  expect(found?.because).toContain('its first member has no claim pgdata-db-0');
+});
+
 it('a claim that still has the labels of its operator is not left out', async () => {
   const [database, old] = [crunchy({ name: 'a' }), 'db-a-aaaa-pgdata'];
   const labels = { ...operatorOf(database)?.marksOf(database, old)?.labels, 'drctl/left-out': 'true' };
