@@ -6,11 +6,13 @@ import type { Needs } from './rbac-rules.ts';
 const DEPLOYERS = ['Application', 'Kustomization', 'HelmRelease'].map(resourceOf);
 const STORAGE = ['PersistentVolume', 'VolumeSnapshotContent'].map(resourceOf);
 const WORKLOADS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod'].map(resourceOf);
+const READ = [...WORKLOADS, ...['PersistentVolumeClaim', 'ConfigMap', 'Secret', 'Backup'].map(resourceOf)];
 
 /** Which of these rights do not end at a namespace, and why: the person who grants them must know. Each note has several lines. */
 export function notesOn(roles: readonly Json[], { remade }: Pick<Needs, 'remade'>): string[] {
   const wide = roles.filter((role) => textAt(role, 'kind') === 'ClusterRole');
   const [deployers, storage] = [writtenAmong(DEPLOYERS, wide), writtenAmong(STORAGE, wide)];
+  const read = allowedAmong(['get', 'list'], READ, wide);
   const names = [...remade].join(', ');
   return [
     remade.size > 0 &&
@@ -20,6 +22,10 @@ export function notesOn(roles: readonly Json[], { remade }: Pick<Needs, 'remade'
       `The right to patch ${deployers} holds in every namespace.\nThey may deploy to yours from any other, and drctl has to stop them there.`,
     storage !== '' &&
       `Kubernetes cannot limit the right to change ${storage} to one namespace.\nWith it, a person can have the disks or snapshots of any namespace deleted.`,
+    /kustomizations|helmreleases/.test(deployers) &&
+      'A person who may change a Kustomization or a HelmRelease can have Flux apply anything with its own rights.',
+    read !== '' &&
+      `The right to read ${read} holds in every namespace.\nIt shows what other teams have written into these, for example a password in env.`,
     writtenAmong(WORKLOADS, roles) !== '' &&
       'A person who may change a workload can use each Secret and ServiceAccount of its namespace.\nIn the namespace of Argo CD, that gives the rights of Argo CD.',
   ].filter((note) => note !== false);
@@ -27,9 +33,13 @@ export function notesOn(roles: readonly Json[], { remade }: Pick<Needs, 'remade'
 
 /** Those of the resources that the roles let a person make or patch, as one text. */
 function writtenAmong(resources: readonly unknown[], roles: readonly Json[]): string {
-  const written = roles
+  return allowedAmong(['patch', 'create'], resources, roles);
+}
+
+function allowedAmong(verbs: readonly unknown[], resources: readonly unknown[], roles: readonly Json[]): string {
+  const allowed = roles
     .flatMap((role) => listAt(role, 'rules'))
-    .filter((rule) => listAt(rule, 'verbs').some((verb) => verb === 'patch' || verb === 'create'))
+    .filter((rule) => listAt(rule, 'verbs').some((verb) => verbs.includes(verb)))
     .flatMap((rule) => listAt(rule, 'resources'));
-  return resources.filter((one) => written.includes(one)).join(', ');
+  return resources.filter((one) => allowed.includes(one)).join(', ');
 }

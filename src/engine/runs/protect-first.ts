@@ -1,5 +1,13 @@
 import { isTask, worstRisk } from '../../model/change.ts';
-import { changesOf, isOpen, stepsOf, type MissingPermission, type Plan, type PlannedStep } from '../../model/plan.ts';
+import {
+  changesOf,
+  isOpen,
+  NOT_ASKED,
+  stepsOf,
+  type MissingPermission,
+  type Plan,
+  type PlannedStep,
+} from '../../model/plan.ts';
 import type { Phase } from '../../model/runbook.ts';
 import type { Target } from '../../model/target.ts';
 import { hasEnded, type RunState } from '../../journal/fold.ts';
@@ -14,6 +22,7 @@ import { actionOf, isProtection } from '../planning/look.ts';
 import { mayProtect, missingPermissions } from '../planning/preflight.ts';
 import { doesOf } from '../questions/card.ts';
 import type { Ask } from '../questions/question.ts';
+import { wasDone } from '../steps/hold-span.ts';
 import { runStep } from '../steps/step.ts';
 import { allEnded, beginInTurn, startLanes, stopAllOnError } from './lanes.ts';
 import { outOfTurnText } from './out-of-turn.ts';
@@ -171,10 +180,11 @@ export async function protectOnly(
   if (!(await context.asker.agrees(ask, 'nothing was done, and nothing is protected'))) return;
   await context.lease.hold();
   if (await protect(steps, plan, context))
-    context.drain.start({
-      is: 'refused',
-      because: `${left.length === 0 ? 'protected, not recovered:' : `${NOT_PROTECTED} ${leftText(left)} And`} ${missingText(missing)}`,
-    });
+    restFor(
+      missing,
+      left.length === 0 ? 'protected, not recovered: ' : `${NOT_PROTECTED} ${leftText(left)} And `,
+      context,
+    );
   // the end names only the step that has stopped
   else context.host.tell({ code: 'warning', level: 'warning', data: { because: missingText(missing) } });
 }
@@ -186,8 +196,21 @@ export async function isPermitted(plan: Plan, context: RunContext, request: Driv
   const { missing } = lackingIn(asked, phasesUntil(runbook, untilPhase));
   if (missing.length === 0) return true;
   await protect(await protectionIn(asked, request), plan, context);
-  context.drain.start({ is: 'refused', because: missingText(missing) });
+  restFor(missing, '', context);
   return false;
+}
+
+/** A review without an answer says nothing of a step that has done its work since. `lead` stands before the reason. */
+function restFor(missing: readonly MissingPermission[], lead: string, { drain, recorder }: RunContext): void {
+  const open = missing.filter(
+    ({ step, reason }) => !reason.startsWith(NOT_ASKED) || !wasDone(recorder.state.steps[step]),
+  );
+  if (open.length > 0) drain.start({ is: 'refused', because: `${lead}${missingText(open)}` });
+  else
+    drain.start({
+      is: 'paused',
+      because: `${lead}drctl could not check a right beforehand, but its step has worked. Resume to go on`,
+    });
 }
 
 function leftText(left: readonly PlannedStep[]): string {
