@@ -236,6 +236,7 @@ interface Roles {
 test('target rbac says why the right to stop deployers does not end at the namespace', async () => {
   const found = await run(['target', 'rbac', '--runbook', 'protect-data', '--param', 'namespace=shop']);
   expect(found.stdout).toMatch(/^# The right to patch applications.* holds in every namespace/);
+  expect(found.stdout).toMatch(/^# The right to read .*pods.* holds in every namespace/m);
   // the settings of Argo CD say by which label it knows what to prune
   expect(found.stdout).toContain('argocd-cm');
 });

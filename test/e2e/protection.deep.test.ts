@@ -63,6 +63,14 @@ test('reviews of rights that fail keep nothing from being protected', async () =
   expect(writtenKinds()).toEqual(['persistentvolumes']);
 }, 120_000);
 
+test('a dry run that fails does not refuse a run whose snapshots are then taken', async () => {
+  await place.fault({ verb: 'CreateSnapshot', resource: 'ec2', times: 1 }, { status: { code: 400 } });
+  const ran = await place.run([...RUN, '--yes']);
+  assertCode(ran, 4);
+  expect(documentOf(ran).because).toContain('its step has worked');
+  assertCode(await place.run(['resume', documentOf(ran).run, '--yes', '--json']), 0);
+});
+
 test('a snapshot that an earlier run has taken is not called "Not done"', async () => {
   const first = documentOf(
     await place.run([...RUN, '--yes', '--until', 'protect', '--skip', 'retain', '--because', 'a test']),
