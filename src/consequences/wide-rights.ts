@@ -1,4 +1,5 @@
 import { listAt } from '../inventory/fields.ts';
+import { resourceOf } from '../model/kube-kinds.ts';
 
 interface Right {
   readonly verbs: readonly string[];
@@ -17,8 +18,8 @@ const RIGHTS: readonly Right[] = [
   {
     verbs: WRITES,
     resources: {
-      '': ['pods', 'pods/ephemeralcontainers', 'replicationcontrollers'],
-      apps: ['deployments', 'statefulsets', 'daemonsets', 'replicasets'],
+      '': ['pods', 'pods/ephemeralcontainers', resourceOf('ReplicationController')],
+      apps: ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet'].map(resourceOf),
       batch: ['jobs', 'cronjobs'],
     },
     text: 'may start a pod with any ServiceAccount',
@@ -28,10 +29,14 @@ const RIGHTS: readonly Right[] = [
     resources: { '': ['pods/exec', 'pods/attach'] },
     text: 'may run commands in each pod',
   },
-  { verbs: ['create'], resources: { '': ['persistentvolumes'] }, text: 'may make a volume of any folder of a node' },
+  {
+    verbs: ['create'],
+    resources: { '': [resourceOf('PersistentVolume')] },
+    text: 'may make a volume of any folder of a node',
+  },
   {
     verbs: WRITES,
-    resources: { 'admissionregistration.k8s.io': ['mutatingwebhookconfigurations'] },
+    resources: { 'admissionregistration.k8s.io': [resourceOf('MutatingWebhookConfiguration')] },
     text: 'may have a webhook rewrite each object',
     byName: true,
   },

@@ -237,6 +237,8 @@ test('target rbac says why the right to stop deployers does not end at the names
   const found = await run(['target', 'rbac', '--runbook', 'protect-data', '--param', 'namespace=shop']);
   expect(found.stdout).toMatch(/^# The right to patch applications.* holds in every namespace/);
   expect(found.stdout).toMatch(/^# The right to read .*pods.* holds in every namespace/m);
+  // its only ConfigMap is named
+  expect(found.stdout).not.toMatch(/^# The right to read .*configmaps/m);
   // the settings of Argo CD say by which label it knows what to prune
   expect(found.stdout).toContain('argocd-cm');
 });

@@ -40,3 +40,13 @@ function dataAmong(objects: ApplicationFacts['prunable']): string[] {
 function firstOf(texts: readonly string[], between: string): string {
   return `${texts.slice(0, 3).join(between)}${texts.length > 3 ? ` and ${texts.length - 3} more` : ''}`;
 }
+
+/** An unfreeze does not wait for an Application that has never synced, and has no data where it says that it deploys. */
+export function startedBlind(applications: readonly ApplicationFacts[]): string | undefined {
+  const names = applications.flatMap(({ name, acts, blind, neverSynced }) =>
+    acts && neverSynced && blind !== undefined ? name : [],
+  );
+  return names.length === 0
+    ? undefined
+    : `Sync is on for Application ${firstOf(names, ', ')}, which Argo CD cannot compare (Unknown) and has never synced. Once its source is mended, it may take over or prune anything that it names. Look at that source first`;
+}

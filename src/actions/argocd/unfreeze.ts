@@ -7,7 +7,7 @@ import type { Evidence } from '../../model/question.ts';
 import { type ReadWorld, targetTime } from '../../ports/read-world.ts';
 import { onEitherCluster } from '../scopes.ts';
 import { leftStopped, protectedBeside, stakeIn, stoppedFor, unheldText } from '../holding.ts';
-import { deletedSince } from './after-unfreeze.ts';
+import { deletedSince, startedBlind } from './after-unfreeze.ts';
 import { cutShort } from './circle.ts';
 import { ASK_FIRST } from '../held-field.ts';
 import { deployersElsewhere } from '../elsewhere.ts';
@@ -242,6 +242,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
       because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
       ...mindOf(
         deletedSince(applications, situation),
+        startedBlind(applications),
         seen.mind,
         byHandOnly(applications).mind,
         failedSyncs(applications),

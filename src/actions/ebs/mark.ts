@@ -212,9 +212,11 @@ function againstUndo([first, ...more]: readonly Disk[]): { readonly ifAtOnce?: s
 
 /** The title of the step may say that every volume gets the tag. */
 function untaggedText(disks: readonly Disk[]): string | undefined {
-  const [first, ...more] = disks.flatMap(({ volume, owner }) =>
-    owner.is === 'unclear' || isAssumed(owner) ? volume.id : [],
-  );
+  const assumed = disks.flatMap(({ volume, owner }) => (isAssumed(owner) ? volume.id : []));
+  const [first, ...more] = [
+    ...disks.flatMap(({ volume, owner }) => (owner.is === 'unclear' ? volume.id : [])),
+    ...assumed,
+  ];
   if (first === undefined) return undefined;
   const names = `${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
   const each = more.length === 0 ? '' : 'Check each of them; drctl volumes lists them. ';
@@ -222,7 +224,11 @@ function untaggedText(disks: readonly Disk[]): string | undefined {
   const taken = isNamed
     ? 'To tag the disks of a cluster that this one has replaced, run this with --lost-cluster NAME. '
     : '';
-  return `NOT tagged, since nobody can tell its cluster: ${names}. ${taken}${each}If it is yours, and has no snapshot yet: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', first])}`;
+  const theirs =
+    assumed.length === 0
+      ? ''
+      : `Probably of another cluster, by the tags: ${assumed.length} of these. A recovery takes no snapshot of such a disk. `;
+  return `NOT tagged, since nobody can tell its cluster: ${names}. ${theirs}${taken}${each}If it is yours, and has no snapshot yet: ${commandLine(['aws', 'ec2', 'create-snapshot', '--volume-id', first])}`;
 }
 
 /**

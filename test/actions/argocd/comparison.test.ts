@@ -120,7 +120,10 @@ describe('argocd/unfreeze of an Application that was never synced, and whose sou
 
   it('gives back what it had: there is nothing to prune', async () => {
     const hub = await layOut();
-    expect(await hub.carryOut('unfreeze', ALL, HERE)).toMatchObject({ effect: 'satisfied' });
+    expect(await hub.carryOut('unfreeze', ALL, HERE)).toMatchObject({
+      effect: 'satisfied',
+      mind: expect.stringContaining('Application shop, which Argo CD cannot compare (Unknown)'),
+    });
     expect(hub.acting).toEqual(['shop']);
   });
 
