@@ -236,18 +236,7 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     };
   const { items, stuck } = itemsOf(survey, seen, situation);
   const wanted = only ? items.filter(({ key }) => only.includes(key)) : items;
-  if (wanted.length === 0)
-    return {
-      effect: 'satisfied',
-      because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
-      ...mindOf(
-        deletedSince(applications, situation),
-        startedBlind(applications),
-        seen.mind,
-        byHandOnly(applications).mind,
-        failedSyncs(applications),
-      ),
-    };
+  if (wanted.length === 0) return finished(applications, seen, situation);
   if (wanted.every(({ key }) => stuck.has(key))) return { ...blockedBy([...new Set(stuck.values())]), evidence };
   const marks = applications.filter(isOursAlone).map(({ annotations }) => annotations);
   return {
@@ -263,6 +252,20 @@ function plan(given: Input, seen: Seen, situation: Situation): Planned {
     ),
     ...withoutComparison(applications),
     evidence,
+  };
+}
+
+function finished(applications: readonly ApplicationFacts[], seen: Seen, situation: Situation): Planned {
+  return {
+    effect: 'satisfied',
+    because: `nothing more to switch on${leftStopped(applications.map(({ holders }) => holders))}`,
+    ...mindOf(
+      deletedSince(applications, situation),
+      startedBlind(applications),
+      seen.mind,
+      byHandOnly(applications).mind,
+      failedSyncs(applications),
+    ),
   };
 }
 
