@@ -23,12 +23,12 @@ describe('a claim of which nothing is found', () => {
     expect(JSON.stringify(planned).includes('no volume, disk or snapshot of claim shop/files')).toBe(warns);
   });
 
-  it('but for a snapshot of another cluster, as after a slip in --lost-cluster', async () => {
+  it('except a snapshot of another cluster, as after a slip in --lost-cluster', async () => {
     const snapshots = [{ ...snapshot, tags: { ...tags, KubernetesCluster: 'prod-eu' } }];
     const cluster = { uid: 'u', servers: [], hasArgocd: false, lost: ['prod'] };
     const still = { objects: [namespaceObject(), nodeObject()], snapshots };
     const { mind } = await planIn(pvRebind, { namespace: 'shop', claims: ['files'] }, still, { cluster });
-    expect(mind).toContain('but for a snapshot of another cluster (tagged for cluster prod-eu)');
+    expect(mind).toContain('except a snapshot of another cluster (tagged for cluster prod-eu)');
   });
 });
 

@@ -208,7 +208,7 @@ function remoteBelow(suspended: readonly FluxFacts[], remote: readonly string[])
   const count = remote.filter((one) => written.has(one)).length;
   return count === 0
     ? undefined
-    : `What drctl suspends also writes ${counted(count, 'deployer')} with a kubeconfig. These get no new path, version or values from Git meanwhile. Tell their owners`;
+    : `A Kustomization that drctl suspends also writes ${counted(count, 'deployer')} with a kubeconfig. These get no new path, version or values from Git meanwhile. Tell their owners`;
 }
 
 const BUSY = 'waits for Flux to end what it has begun';

@@ -48,9 +48,9 @@ export async function unreadyDatabases(
       const why = pools
         ? operator.pools?.whyNot(object, pools, names, beside)
         : operator.byHand?.(object, names, beside);
-      // whoever types these commands may not have seen the earlier steps
+      // the person who types these commands may not have seen the earlier steps
       const empty = emptyMembersText(object, names, beside);
-      return why && empty ? { ...why, next: [`know first: ${empty}`, ...why.next] } : why;
+      return why && empty ? { ...why, next: [`before you begin: ${empty}`, ...why.next] } : why;
     };
     const found =
       notBound({ operator, claims: starting }) ??

@@ -111,7 +111,7 @@ function goneText(contested: readonly Match[], left: readonly Noted[], theirs: r
   if (!first) return undefined;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   const other = theirs.find((one) => claimIn(one)?.name === first.claim.name);
-  const apart = other ? `, but for a snapshot of another cluster${clusterNote(other)}` : '';
+  const apart = other ? `, except a snapshot of another cluster${clusterNote(other)}` : '';
   return `drctl has found no volume, disk or snapshot of claim ${first.claim.namespace}/${first.claim.name}${more}${apart}. The run may stop there, until you name a volume or give that data up`;
 }
 

@@ -91,9 +91,9 @@ export function blockedByMachine(held: readonly HeldDisk[], off: readonly string
       ...(isOff
         ? []
         : [
-            `only if that machine is of the lost cluster, stop it, because it may write to the disk. If it is hibernated, start it first: aws ec2 stop-instances --instance-ids ${instance}`,
+            `a hibernated machine must be started before you stop it. Only if that machine is of the lost cluster, stop it, because it may write to the disk: aws ec2 stop-instances --instance-ids ${instance}`,
           ]),
-      `${isOff ? 'if that machine is of the lost cluster' : 'once it has stopped'}: ${detach}`,
+      `if that machine is of the lost cluster${isOff ? '' : ', and has stopped'}: ${detach}`,
     ],
     ...(mayEnd ? { needsNoWarning: true } : { lasting: true }),
   };

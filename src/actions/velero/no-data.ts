@@ -4,15 +4,18 @@ import type { Input } from './restore-input.ts';
 import type { Seen } from './restore-observe.ts';
 import type { BackupFacts } from './survey.ts';
 
-const VOLUME_KIND = /^(?:\*|pvc?|persistentvolume(?:claim)?s?)$/i;
+const VOLUME_KINDS = [/^(?:pv|persistentvolumes?)$/i, /^(?:pvc|persistentvolumeclaims?)$/i];
 
-/** Blocked where the step asks for data, and its `include` leaves out both volumes and claims. */
-export function withoutVolumeKinds({ volumes, include }: Input): Planned | undefined {
-  if (volumes !== 'restore-data' || !include || include.some((one) => VOLUME_KIND.test(one))) return undefined;
+/** Blocked where the step asks for data, and its `include` and `exclude` leave out both volumes and claims. */
+export function withoutVolumeKinds({ volumes, include = ['*'], exclude }: Input): Planned | undefined {
+  const isTaken = (kind: RegExp): boolean =>
+    (include.length === 0 || include.some((one) => one === '*' || kind.test(one))) &&
+    !exclude.some((one) => kind.test(one));
+  if (volumes !== 'restore-data' || VOLUME_KINDS.some(isTaken)) return undefined;
   return {
     effect: 'blocked',
-    because: `this step is to restore data, but its "include" has only ${include.join(', ')}. No volume would come back`,
-    next: ['add persistentvolumes and persistentvolumeclaims to "include", or take "include" out'],
+    because: 'this step is to restore data, but it leaves out volumes and claims. No data would come back',
+    next: ['add persistentvolumes and persistentvolumeclaims to "include", and take them out of "exclude"'],
     lasting: true,
   };
 }

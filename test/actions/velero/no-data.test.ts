@@ -49,6 +49,11 @@ it.each([
   expect((await plan({ expect: [DB], include }, [])).effect).toBe(effect);
 });
 
+it('a step for data that excludes volumes and claims is blocked too', async () => {
+  expect((await plan({ expect: [DB], exclude: ['pv', 'persistentvolumeclaims'] }, [])).effect).toBe('blocked');
+  expect((await plan({ expect: [DB], exclude: ['secrets'] }, [])).effect).toBe('changes');
+});
+
 it.each([
   ['no volume is left', [], 1, true],
   ['a volume is left', [pvObject({ claim: 'shop/data-db-0' })], 1, false],
